@@ -57,6 +57,13 @@ final class BatchSequence {
         return next;
     }
 
+    /// What is wrong if no more of them follow; null when nothing is.
+    @Nullable String flawOfEnd() {
+        return gapless && next != to
+                ? "the records from %s to %s are missing".formatted(next, to - 1)
+                : null;
+    }
+
     /// Whether the last one begins right where the one before it ends, which says that both are
     /// what they were. Of the first, and behind a gap, only the next one can tell.
     boolean isCertain() {

@@ -20,7 +20,7 @@ final class LogReader {
     /// See [PartitionLog#read]; `offset` is within the log.
     ///
     /// @param scrubs asked where there should be records and are none, and before records are
-    ///   believed that nobody has looked at since the process began
+    ///   believed
     LogRead read(
             LogRead nothing, long limit, int maxBytes, boolean atLeastOneBatch, LogScrubs scrubs) {
         long offset = nothing.startOffset();
@@ -34,10 +34,8 @@ final class LogReader {
                 if (length == 0) {
                     return nothing;
                 }
-                if (position < segment.unreadBytes()) {
-                    length = scrubs.checkUnread(i, position, length, offset);
-                }
-                return nothing.with(segment.slice(position, length));
+                int sound = scrubs.soundBytes(i, position, length, offset);
+                return nothing.with(segment.slice(position, sound));
             }
             if (segments.endOffset(i, end) >= limit) {
                 break;

@@ -102,15 +102,19 @@ final class LogScrubs {
         }
     }
 
-    /// Records that an earlier process wrote are about to be read by a consumer, which would take
-    /// an offset that has rotted for its position: looks at what no checksum covers.
+    /// Records are about to be read by a consumer, which would take an offset that has rotted for
+    /// its position: looks at what no checksum covers. Not behind the recovery point, where those
+    /// read who keep up: that was just written, or checked by recovery.
     ///
     /// @param index of their segment
     /// @param offset that was asked for
     /// @return how many of the `length` bytes may be given, at least one batch: the damage behind
     ///   them is met by whoever reads on
     /// @throws DamagedLogException already the first batch is not what was written
-    int checkUnread(int index, int position, int length, long offset) {
+    int soundBytes(int index, int position, int length, long offset) {
+        if (offset >= flushes.recoveryPoint()) {
+            return length;
+        }
         var segment = segments.get(index);
         long end = segments.endOffset(index, bounds.endOffset());
         var known = epochs.sound(segments);
@@ -120,15 +124,17 @@ final class LogScrubs {
         var batches = segment.batchesFrom(position);
         long soundEnd = position;
         String flaw = null;
-        while (flaw == null
-                && batches.position() + batches.sizeBytes() < position + length
-                && batches.next()) {
+        // Where the last one belongs may take the one behind it to tell.
+        while (flaw == null && Math.max(soundEnd, batches.position()) < position + length) {
+            if (!batches.next()) {
+                flaw = batches.flaw() == null ? sequence.flawOfEnd() : batches.flaw();
+                break;
+            }
             flaw = sequence.flawOf(batches.header(), batches.headerAt());
             if (flaw == null && sequence.isCertain()) {
                 soundEnd = batches.position() + batches.sizeBytes();
             }
         }
-        flaw = flaw == null ? batches.flaw() : flaw;
         if (flaw == null) {
             return length;
         }
@@ -167,10 +173,6 @@ final class LogScrubs {
             return null;
         }
         var damage = cleaning.mayHaveGaps() ? ticket.damage() : ticket.damageOrLoss();
-        if (damage != null) {
-            return damage;
-        }
-        ticket.segment().noteSound(ticket.sizeBytes());
-        return ticket.mendAborted();
+        return damage != null ? damage : ticket.mendAborted();
     }
 }

@@ -35,8 +35,6 @@ final class SentBatches {
             }
             at += (int) size;
         }
-        return gapless && sequence.nextOffset() != to
-                ? "the records from %s to %s are missing".formatted(sequence.nextOffset(), to - 1)
-                : null;
+        return sequence.flawOfEnd();
     }
 }

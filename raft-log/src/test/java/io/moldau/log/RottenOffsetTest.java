@@ -15,8 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What consumers are given of a log in which a batch's first offset has rotted while its node was
-/// away: no checksum covers it, and a consumer takes it for its position.
+/// What consumers are given of a log in which a batch's first offset has rotted: no checksum covers
+/// it, and a consumer takes it for its position.
 class RottenOffsetTest {
     private static final int BATCH_BYTES = TestBatches.batchOf(3).remaining();
     private static final int BATCHES = 200;
@@ -40,8 +40,12 @@ class RottenOffsetTest {
     }
 
     private void rot(int bit) {
+        rot(ROTTEN, bit);
+    }
+
+    private void rot(int batch, int bit) {
         var segment = fixture.folder().resolve(String.format(Locale.ROOT, "%020d.log", 0));
-        disk.flip(segment, ROTTEN * BATCH_BYTES + 7 - bit / 8, 1 << bit % 8);
+        disk.flip(segment, batch * BATCH_BYTES + 7 - bit / 8, 1 << bit % 8);
     }
 
     private void rotWhileAway(int bit) {
@@ -95,24 +99,38 @@ class RottenOffsetTest {
         assertThatThrownBy(() -> read(3 * ROTTEN, 1 << 20)).isInstanceOf(DamagedLogException.class);
     }
 
+    /// Seed 84043892 of the simulation: what a node had written itself was believed for ever.
     @Test
-    void whatAScrubHasReadIsNotLookedAtAgain() {
+    void whatRotsWhileItsNodeRunsIsNotGivenEither() {
         // given
-        fixture.reopenCleanly();
-        try (var ticket = fixture.log.beginTailScrub(0)) {
-            boolean more = true;
-            while (more) {
-                more = ticket.read(BATCH_BYTES);
-            }
-            assertThat(fixture.log.completeScrub(ticket)).isNull();
-        }
-
-        // when
         rot(52);
 
+        // when
+        var read = read(3 * ROTTEN - 6, 3 * BATCH_BYTES);
+
         // then
-        assertThat(BatchLayout.baseOffset(read(3 * ROTTEN - 3, 2 * BATCH_BYTES), BATCH_BYTES))
-                .isEqualTo(3 * ROTTEN + (1L << 52));
+        assertThat(read.limit()).isEqualTo(2 * BATCH_BYTES);
+    }
+
+    /// It still holds the offset that is asked for, at another record.
+    @Test
+    void aBatchThatIsReadAloneIsHeldAgainstTheNextOne() {
+        // given
+        rotWhileAway(1); // From 270 to 268.
+
+        // when, then
+        assertThatThrownBy(() -> read(3 * ROTTEN, BATCH_BYTES))
+                .isInstanceOf(DamagedLogException.class);
+    }
+
+    @Test
+    void theLastBatchIsHeldAgainstTheEndOfTheLog() {
+        // given
+        rot(BATCHES - 1, 0); // From 597 to 596.
+
+        // when, then
+        assertThatThrownBy(() -> read(3 * BATCHES - 3, BATCH_BYTES))
+                .isInstanceOf(DamagedLogException.class);
     }
 
     /// It was led to another place, and took away what had been committed long ago.

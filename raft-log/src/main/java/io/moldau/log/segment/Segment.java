@@ -27,7 +27,6 @@ public final class Segment {
     private long maxTimestampOffset;
     private long firstTimestamp = UNKNOWN;
     private boolean tornTail;
-    private int unreadBytes;
 
     private Segment(
             Disk disk, FilePool pool, Path folder, long baseOffset, String aside, long createdMs) {
@@ -51,7 +50,6 @@ public final class Segment {
             Disk disk, FilePool pool, Path folder, long baseOffset, String aside, long nowMs) {
         var segment = new Segment(disk, pool, folder, baseOffset, aside, nowMs);
         segment.sizeBytes = (int) Math.min(segment.log.sizeOnDisk(), Integer.MAX_VALUE);
-        segment.unreadBytes = segment.sizeBytes;
         return segment;
     }
 
@@ -83,17 +81,6 @@ public final class Segment {
 
     public int sizeBytes() {
         return sizeBytes;
-    }
-
-    /// What lies below this position an earlier process wrote, and nobody has looked since whether
-    /// it is as it was.
-    public int unreadBytes() {
-        return unreadBytes;
-    }
-
-    /// All below the position `bytes` was read, and is as it was written.
-    public void noteSound(long bytes) {
-        unreadBytes = bytes >= unreadBytes ? 0 : unreadBytes;
     }
 
     /// The records.

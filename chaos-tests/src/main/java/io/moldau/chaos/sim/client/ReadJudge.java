@@ -109,8 +109,11 @@ final class ReadJudge {
         while (at + BatchLayout.PREFIX_BYTES <= records.limit()
                 && at + BatchLayout.sizeBytes(records, at) <= records.limit()) {
             long base = BatchLayout.baseOffset(records, at);
-            if (!Batches.isWhole(records, at) || base > next) {
-                return onIllegible(found.partitionIndex(), next, base);
+            if (!Batches.isWhole(records, at)) {
+                return onIllegible(found.partitionIndex(), next);
+            }
+            if (base > next) {
+                return onGap(found.partitionIndex(), next, base);
             }
             for (int i = (int) (next - base); i < Batches.count(records, at); i++) {
                 cluster.oracle()
@@ -127,12 +130,23 @@ final class ReadJudge {
     }
 
     /// A reader that finds out asks again, until the replica has mended what has rotted.
-    private long onIllegible(int partition, long position, long base) {
-        if (!mayBeIllegible()) {
-            throw new Violation(
-                    "a reader at %s of partition %s gets an illegible batch, or one from %s on"
-                            .formatted(position, partition, base));
-        }
+    private long onIllegible(int partition, long position) {
+        Violation.unless(
+                mayBeIllegible(),
+                "a reader at %s of partition %s gets an illegible batch",
+                position,
+                partition);
+        return position;
+    }
+
+    /// A real reader would go on behind it, and never know what it has missed.
+    private long onGap(int partition, long position, long base) {
+        Violation.unless(
+                cluster.mix().allowsUncleanElections(),
+                "a reader at %s of partition %s gets a batch from %s on",
+                position,
+                partition,
+                base);
         return position;
     }
 

@@ -11,11 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.FetchSessionHandler;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -177,23 +179,14 @@ public final class SimReader {
                         .build(FETCH_VERSION)
                         .data();
         int number = ++attempt;
+        Consumer<FetchResponseData> reply =
+                answer -> {
+                    judge.onAnswer(answer, limits, asked.sessionPartitions());
+                    onAnswer(session, answer, asked);
+                };
         send(
                 node,
-                () ->
-                        node.endpoint()
-                                .fetch(
-                                        request,
-                                        FETCH_VERSION,
-                                        answer ->
-                                                deliver(
-                                                        number,
-                                                        () -> {
-                                                            judge.onAnswer(
-                                                                    answer,
-                                                                    limits,
-                                                                    asked.sessionPartitions());
-                                                            onAnswer(session, answer, asked);
-                                                        })));
+                () -> serve(node, request, answer -> deliver(number, () -> reply.accept(answer))));
         cluster.timeline()
                 .in(
                         waitMs + luck.between(400, 900),
@@ -202,6 +195,22 @@ public final class SimReader {
                                 session.handleError(DisconnectException.INSTANCE);
                                 Arrays.fill(nearer, LEADER);
                                 again();
+                            }
+                        });
+    }
+
+    /// A real disk's rot shows when pages are read from it anew, which is not between a node's look
+    /// at them and its answer. An answer to which that happens here counts as lost.
+    private static void serve(
+            SimNode node, FetchRequestData request, Consumer<FetchResponseData> reply) {
+        int flips = node.disk().flips();
+        node.endpoint()
+                .fetch(
+                        request,
+                        FETCH_VERSION,
+                        answer -> {
+                            if (node.disk().flips() == flips) {
+                                reply.accept(answer);
                             }
                         });
     }

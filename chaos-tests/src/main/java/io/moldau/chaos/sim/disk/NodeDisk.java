@@ -26,6 +26,7 @@ public final class NodeDisk {
     private final UnaryOperator<LogConfig> sizes;
     private SimDisk disk;
     private Disk seen;
+    private int flips;
 
     public NodeDisk(int nodeId, Mix mix, Rules rules) {
         this.rules = rules;
@@ -100,7 +101,13 @@ public final class NodeDisk {
         long bytes = Math.min(disk.size(file), (durable - baseOffset(file)) * Batches.RECORD_BYTES);
         if (bytes > 0) {
             disk.flip(file, luck.below((int) bytes), 1 << luck.below(8));
+            flips++;
         }
+    }
+
+    /// How many bits have rotted so far.
+    public int flips() {
+        return flips;
     }
 
     private static long baseOffset(Path segment) {
