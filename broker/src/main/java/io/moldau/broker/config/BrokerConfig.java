@@ -301,7 +301,7 @@ public final class BrokerConfig {
     }
 
     private @Nullable Object known(String name) {
-        Object value = values.get(name);
+        Object value = values.getOrDefault(name, ReadSettings.defaultOf(name));
         if (value == null && SettingTable.broker(name).isEmpty()) {
             throw new IllegalArgumentException("there is no setting " + name);
         }

@@ -124,6 +124,10 @@ public final class CommonSettings {
         reports.put(self, startedWith);
         Set<String> told = new HashSet<>();
         reports.values().forEach(report -> told.addAll(report.keySet()));
+        told.retainAll(NAMES);
+        if (told.isEmpty()) {
+            return Map.copyOf(agreed);
+        }
         for (var names : TOGETHER) {
             if (!Collections.disjoint(names, told)) {
                 agreed.putAll(mostSay(names, reports.values()));

@@ -77,9 +77,11 @@ public final class ConfigService implements ImageListener {
         }
     }
 
+    /// Only who is there counts: what each was started with is among its settings.
     @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
     private static boolean nodesDiffer(ClusterImage before, ClusterImage after) {
-        return before.nodes() != after.nodes();
+        return before.nodes() != after.nodes()
+                && !before.nodes().keySet().equals(after.nodes().keySet());
     }
 
     /// What the first node of a cluster writes down for all, before anybody is served.

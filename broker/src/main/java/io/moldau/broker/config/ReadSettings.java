@@ -4,6 +4,7 @@ import io.moldau.log.LogConfig;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Settings as typed values. Most have their defaults, which are read once.
 final class ReadSettings {
@@ -30,9 +31,14 @@ final class ReadSettings {
         return LogConfig.of(settings);
     }
 
-    /// The values in force by name, without what is not set.
+    /// Null for a setting that has none.
+    static @Nullable Object defaultOf(String name) {
+        return DEFAULTS.get(name);
+    }
+
+    /// The values in force of all that somebody set, by name.
     static Map<String, Object> valuesIn(Layers layers) {
-        Map<String, Object> values = new HashMap<>(DEFAULTS);
+        Map<String, Object> values = new HashMap<>();
         for (String name : layers.names()) {
             SettingTable.broker(name)
                     .flatMap(layers::value)

@@ -61,7 +61,8 @@ final class VoterKeeping {
 
     void tick(ClusterImage image, IntPredicate lives, long nowMs, List<ControllerEffect> effects) {
         noteAbsence(image, lives, nowMs);
-        if (nowMs < busyUntilMs) {
+        boolean allVoteAndLive = membership.listeners().isEmpty() && awaySinceMs.isEmpty();
+        if (allVoteAndLive || nowMs < busyUntilMs) {
             return;
         }
         var change = change(image, lives, nowMs);

@@ -247,11 +247,15 @@ public final class SimDisk implements Disk {
 
     private @Nullable Object node(Path path) {
         Object at = root;
-        for (var name : path) {
+        var text = path.toString(); // Far cheaper to take apart than the path.
+        for (int from = path.isAbsolute() ? 1 : 0; from < text.length(); ) {
             if (!(at instanceof SimFolder folder)) {
                 return null;
             }
-            at = folder.entries.get(name.toString());
+            int slash = text.indexOf('/', from);
+            int to = slash < 0 ? text.length() : slash;
+            at = folder.entries.get(text.substring(from, to));
+            from = to + 1;
         }
         return at;
     }

@@ -67,7 +67,7 @@ record OutgoingFrame(LeaderHeader header, ByteBuf records) implements RecordsFra
                 return 0;
             }
             drained = true;
-            var coded = CodedOutputStream.newInstance(target);
+            var coded = CodedOutputStream.newInstance(target, sizeBytes - frame.recordsBytes());
             coded.writeTag(LeaderFrame.HEADER_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
             coded.writeUInt32NoTag(frame.header.getSerializedSize());
             frame.header.writeTo(coded);

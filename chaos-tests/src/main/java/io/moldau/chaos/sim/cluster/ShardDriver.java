@@ -13,7 +13,7 @@ public final class ShardDriver {
     private final SimProcess node;
     private final Timeline timeline;
     private final long life;
-    private final Shards shards;
+    private final Shard[] shards;
     private final Runnable afterwards;
     private long wakeAtMs = Long.MAX_VALUE;
 
@@ -22,7 +22,7 @@ public final class ShardDriver {
         this.node = node;
         this.timeline = timeline;
         this.life = node.life();
-        this.shards = shards;
+        this.shards = shards.all().toArray(Shard[]::new);
         this.afterwards = afterwards;
     }
 
@@ -47,12 +47,12 @@ public final class ShardDriver {
             return;
         }
         long nextNanos = Long.MAX_VALUE;
-        for (var shard : shards.all()) {
+        for (var shard : shards) {
             nextNanos = Math.min(nextNanos, shard.runDue());
         }
-        if (shards.all().size() > 1) {
+        if (shards.length > 1) {
             // A shard may have given the other one something to do.
-            for (Shard shard : shards.all()) {
+            for (var shard : shards) {
                 nextNanos = Math.min(nextNanos, shard.runDue());
             }
         }
