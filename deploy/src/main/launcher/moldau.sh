@@ -115,6 +115,12 @@ tool_options() {
     options='-Xms16m -Xmx512m -XX:TieredStopAtLevel=1'
 }
 
+# The simulation computes for hours, and keeps nothing from one seed to the next.
+simulation_options() {
+    options='-Xms256m -Xmn192m -Xmx1g -XX:MaxJavaStackTraceDepth=12'
+    [ -d /sys/kernel/mm/transparent_hugepage ] && options="$options -XX:+UseTransparentHugePages"
+}
+
 # Sets aot to the start-up cache to use, and MOLDAU_AOT_FILE to where the process may put one for the next time.
 find_aot() {
     aot=''
@@ -147,8 +153,9 @@ terminal=false
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 # The system's own sentences are in English, as all of the log: people search it for them.
 export LANGUAGE=C
-case $1 in
-    start | --train) broker_options ;;
+case "$1 $2" in
+    'start '* | '--train '*) broker_options ;;
+    'chaos sim') simulation_options ;;
     *) tool_options ;;
 esac
 if [ "$1" = --train ]; then

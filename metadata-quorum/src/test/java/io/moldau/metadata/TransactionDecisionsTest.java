@@ -159,7 +159,7 @@ class TransactionDecisionsTest {
         assertThat(error(otherwise)).isEqualTo(Errors.PRODUCER_FENCED);
     }
 
-    /// Classic bug 16 (KIP-890): a delayed EndTxn ended the transaction after its own.
+    /// Classic bug 16 (KIP-890, KAFKA-17754): a delayed EndTxn ended the transaction after its own.
     @Test
     void aLateEndDoesNotTouchTheNextTransaction() {
         // given

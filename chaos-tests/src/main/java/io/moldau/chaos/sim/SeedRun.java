@@ -5,50 +5,63 @@ import io.moldau.chaos.sim.world.Mix;
 import io.moldau.chaos.sim.world.Rules;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Many seeds, on as many threads as there are cores; each seed in one of them alone.
 public final class SeedRun {
     private final Rules rules;
     private final Set<Fault> without;
+    private final Set<Subject> with;
+    private final boolean keepsGoing;
     private final LongAdder seeds = new LongAdder();
     private final LongAdder events = new LongAdder();
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder leaderEpochs = new LongAdder();
-    private final LongAdder withGroups = new LongAdder();
+    private final Map<Subject, Long> seedsWith = new ConcurrentHashMap<>();
     private final LongAdder commits = new LongAdder();
     private final LongAdder takeovers = new LongAdder();
     private final LongAdder virtualMs = new LongAdder();
     private final Map<Fault, LongAdder> struck = new ConcurrentHashMap<>();
     private final AtomicReference<Verdict> failed = new AtomicReference<>();
+    private final Set<Long> failedSeeds = new ConcurrentSkipListSet<>();
+
+    // Under this object's lock.
+    private long nextSeed;
+    private long left;
 
     public SeedRun(Rules rules) {
-        this(rules, EnumSet.noneOf(Fault.class));
+        this(rules, Set.of(), Set.of(), false);
     }
 
     /// @param without faults that no seed has
-    public SeedRun(Rules rules, Set<Fault> without) {
+    /// @param with seeds that lack one of these are passed over
+    /// @param keepsGoing after a seed has failed
+    public SeedRun(Rules rules, Set<Fault> without, Set<Subject> with, boolean keepsGoing) {
         this.rules = rules;
         this.without = without;
+        this.with = with;
+        this.keepsGoing = keepsGoing;
     }
 
-    /// Runs until a seed fails, `count` seeds are done, or the time is up. Returns the failed one;
-    /// of several at the same time any.
-    ///
-    /// @param seedOf the n-th seed
-    public Optional<Verdict> run(LongUnaryOperator seedOf, long count, long deadlineNanos) {
-        var next = new AtomicLong();
+    /// Runs from the seed `first` on, until one fails, `count` are done, or the time is up. Returns
+    /// the one that failed first.
+    public Optional<Verdict> run(long first, long count, long deadlineNanos) {
+        synchronized (this) {
+            nextSeed = first;
+            left = count;
+        }
         int cores = Runtime.getRuntime().availableProcessors();
         var threads = new Thread[cores];
         for (int i = 0; i < cores; i++) {
-            threads[i] = Thread.ofPlatform().daemon().start(() -> work(seedOf, count, next));
+            threads[i] = Thread.ofPlatform().daemon().start(this::work);
         }
         for (var thread : threads) {
             join(thread, deadlineNanos);
@@ -56,16 +69,30 @@ public final class SeedRun {
         return Optional.ofNullable(failed.get());
     }
 
-    private void work(LongUnaryOperator seedOf, long count, AtomicLong next) {
-        long number = next.getAndIncrement();
-        while (number < count && failed.get() == null && !Thread.currentThread().isInterrupted()) {
-            var mix = Mix.of(seedOf.applyAsLong(number), without);
+    /// Null when the run is over.
+    private synchronized @Nullable Mix next() {
+        boolean isStopped =
+                (failed.get() != null && !keepsGoing) || Thread.currentThread().isInterrupted();
+        while (left > 0 && !isStopped) {
+            var mix = Mix.of(nextSeed++, without);
+            if (with.stream().allMatch(subject -> subject.isIn(mix))) {
+                left--;
+                return mix;
+            }
+        }
+        return null;
+    }
+
+    private void work() {
+        for (var mix = next(); mix != null; mix = next()) {
             var verdict = Simulation.run(mix, rules, false);
             seeds.increment();
             events.add(verdict.events());
             acknowledged.add(verdict.acknowledgedRecords());
             leaderEpochs.add(verdict.leaderEpochs());
-            withGroups.add(mix.groups() > 0 ? 1 : 0);
+            for (var subject : Subject.values()) {
+                seedsWith.merge(subject, subject.isIn(mix) ? 1L : 0L, Long::sum);
+            }
             commits.add(verdict.acknowledgedCommits());
             takeovers.add(verdict.takeovers());
             virtualMs.add(verdict.virtualMs());
@@ -74,8 +101,8 @@ public final class SeedRun {
                             struck.computeIfAbsent(fault, _ -> new LongAdder()).add(times));
             if (verdict.failed()) {
                 failed.compareAndSet(null, verdict);
+                failedSeeds.add(mix.seed());
             }
-            number = next.getAndIncrement();
         }
     }
 
@@ -108,9 +135,18 @@ public final class SeedRun {
         return leaderEpochs.sum();
     }
 
-    /// Seeds with consumer groups.
-    public long seedsWithGroups() {
-        return withGroups.sum();
+    public long seedsWith(Subject subject) {
+        return seedsWith.getOrDefault(subject, 0L);
+    }
+
+    /// The last one that was begun.
+    public synchronized long lastSeed() {
+        return nextSeed - 1;
+    }
+
+    /// In rising order.
+    public List<Long> failedSeeds() {
+        return List.copyOf(failedSeeds);
     }
 
     /// Commits of offsets that were answered.

@@ -57,6 +57,18 @@ public final class SimCommand implements Callable<Integer> {
             paramLabel = "FAULT")
     private Set<Fault> without = EnumSet.noneOf(Fault.class);
 
+    @Option(
+            names = "--with",
+            split = ",",
+            description = "Tries only seeds that have all of these: ${COMPLETION-CANDIDATES}.",
+            paramLabel = "SUBJECT")
+    private Set<Subject> with = EnumSet.noneOf(Subject.class);
+
+    @Option(
+            names = "--keep-going",
+            description = "Goes on after a seed has failed, and names all that do.")
+    private boolean keepsGoing;
+
     @Option(names = "--trace", description = "With --seed: prints all that happened.")
     private boolean trace;
 
@@ -95,13 +107,13 @@ public final class SimCommand implements Callable<Integer> {
                                 ? Duration.ofDays(365).toNanos()
                                 : (long) (minutes * 60e9));
         long base = first != null ? first : new Luck(startNanos, 0).next() >>> 24;
-        var run = new SeedRun(Rules.PRODUCTION, without);
+        var run = new SeedRun(Rules.PRODUCTION, without, with, keepsGoing);
         var report = new SimReport(run, base, startNanos);
         var progress =
                 format == Format.TEXT
                         ? Thread.ofVirtual().start(() -> report(report, out))
                         : Thread.ofVirtual().unstarted(() -> {});
-        var failure = run.run(number -> base + number, total, endNanos);
+        var failure = run.run(base, total, endNanos);
         progress.interrupt();
         var smallest = failure.map(verdict -> SeedRun.shrunk(verdict, Rules.PRODUCTION));
         out.print(format == Format.JSON ? report.json(smallest) : report.text(smallest));

@@ -33,26 +33,28 @@ final class SimReport {
         double seconds = seconds();
         return String.format(
                 Locale.ROOT,
-                "%s seeds in %.0f s (%.0f/s), %s with groups, %.1f virtual hours, "
-                        + "%s faults, %s events, %s leader epochs, %s takeovers, "
-                        + "%s records and %s commits acknowledged",
+                "%s seeds in %.0f s (%.0f/s), %s with groups, %s with transactions, %.1f virtual"
+                        + " hours, %s faults, %s events, %s leader epochs, %s takeovers, %s records and"
+                        + " %s commits acknowledged%s",
                 run.seeds(),
                 seconds,
                 run.seeds() / seconds,
-                run.seedsWithGroups(),
+                run.seedsWith(Subject.GROUPS),
+                run.seedsWith(Subject.TRANSACTIONS),
                 run.virtualHours(),
                 total(run.struck()),
                 run.events(),
                 run.leaderEpochs(),
                 run.takeovers(),
                 run.acknowledgedRecords(),
-                run.acknowledgedCommits());
+                run.acknowledgedCommits(),
+                run.failedSeeds().isEmpty() ? "" : ", failed: " + run.failedSeeds());
     }
 
     /// @param failure what is left of a failing seed when all that it does not need is left out
     String text(Optional<Verdict> failure) {
         var text = new StringBuilder(line()).append('\n');
-        text.append("seeds: %s to %s%n".formatted(base, base + run.seeds() - 1));
+        text.append("seeds: %s to %s%n".formatted(base, run.lastSeed()));
         text.append("faults: ").append(faults(run.struck(), "%s %s", ", ")).append('\n');
         if (run.seeds() == 0) {
             text.append("chaos: FAILED  no seed was run\n");
@@ -77,20 +79,23 @@ final class SimReport {
                 Locale.ROOT,
                 """
                 {"seeds":%s,"from":%s,"seconds":%.1f,"seedsWithGroups":%s,\
+                "seedsWithTransactions":%s,"failedSeeds":%s,\
                 "virtualHours":%.2f,"events":%s,"reigns":%s,"acknowledged":%s,"commits":%s,\
                 "takeovers":%s,"violations":%s,"faults":{%s}%s}
                 """,
                 run.seeds(),
                 base,
                 seconds(),
-                run.seedsWithGroups(),
+                run.seedsWith(Subject.GROUPS),
+                run.seedsWith(Subject.TRANSACTIONS),
+                run.failedSeeds(),
                 run.virtualHours(),
                 run.events(),
                 run.leaderEpochs(),
                 run.acknowledgedRecords(),
                 run.acknowledgedCommits(),
                 run.takeovers(),
-                failure.isPresent() ? 1 : 0,
+                run.failedSeeds().size(),
                 faults(run.struck(), "\"%s\":%s", ","),
                 failure.map(SimReport::failureJson).orElse(""));
     }
@@ -104,8 +109,8 @@ final class SimReport {
     static String text(Verdict verdict) {
         return String.format(
                 Locale.ROOT,
-                "%s%n%s%s events, %s leader epochs, %s takeovers, %s records and %s commits acknowledged, "
-                        + "trace hash %016x%n%s",
+                "%s%n%s%s events, %s leader epochs, %s takeovers, %s records and %s commits"
+                        + " acknowledged, trace hash %016x%n%s",
                 verdict.mix(),
                 verdict.trace(),
                 verdict.events(),

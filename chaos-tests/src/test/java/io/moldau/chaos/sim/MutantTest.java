@@ -7,6 +7,7 @@ import io.moldau.chaos.sim.world.Fault;
 import io.moldau.chaos.sim.world.Mix;
 import io.moldau.chaos.sim.world.Rules;
 import java.util.EnumSet;
+import java.util.function.Predicate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -17,42 +18,46 @@ class MutantTest {
     @ParameterizedTest
     @EnumSource
     void isFoundWithinItsBudgetOfSeeds(Mutant mutant) {
-        isFound(mutant, mutant.name());
+        isFound(mutant, _ -> true);
     }
 
     @ParameterizedTest
     @EnumSource
     void isFoundInGroupsWithinItsBudgetOfSeeds(GroupMutant mutant) {
-        isFound(mutant, mutant.name());
+        isFound(mutant, Subject.GROUPS::isIn);
     }
 
     @ParameterizedTest
     @EnumSource
     void isFoundInGroupsOfConsumersWithinItsBudgetOfSeeds(ConsumerMutant mutant) {
-        isFound(mutant, mutant.name());
+        isFound(mutant, Subject.GROUPS::isIn);
     }
 
     @ParameterizedTest
     @EnumSource
     void isFoundInGroupsThatMoveWithinItsBudgetOfSeeds(MigrationMutant mutant) {
-        isFound(mutant, mutant.name());
+        isFound(mutant, Subject.GROUPS::isIn);
     }
 
     @ParameterizedTest
     @EnumSource
     void isFoundInTransactionsWithinItsBudgetOfSeeds(TransactionMutant mutant) {
-        isFound(mutant, mutant.name());
+        isFound(mutant, Subject.TRANSACTIONS::isIn);
     }
 
-    private static void isFound(Rules mutant, String name) {
+    /// @param mayShow seeds that cannot are counted, and not run
+    private static void isFound(Rules mutant, Predicate<Mix> mayShow) {
         for (int seed = 1; seed <= BUDGET; seed++) {
             var mix = Mix.of(seed, EnumSet.noneOf(Fault.class));
+            if (!mayShow.test(mix)) {
+                continue;
+            }
             var verdict = Simulation.run(mix, mutant, false);
             if (verdict.failed()) {
-                System.out.printf("%-40s %5d seeds: %s%n", name, seed, verdict.failure());
+                System.out.printf("%-40s %5d seeds: %s%n", mutant, seed, verdict.failure());
                 return;
             }
         }
-        assertThat(BUDGET).as("seeds without a failure of %s", name).isZero();
+        assertThat(BUDGET).as("seeds without a failure of %s", mutant).isZero();
     }
 }

@@ -72,4 +72,13 @@ class SimCommandTest {
         assertThat(run.exitCode()).isEqualTo(2);
         assertThat(run.err()).contains("SUNSPOTS");
     }
+
+    @Test
+    void passesOverSeedsThatLackWhatIsAskedFor() {
+        var run = moldauChaosSim("--seeds", "5", "--from", "100", "--with", "groups,transactions");
+
+        assertThat(run.out())
+                .contains("5 seeds in ", "5 with groups, 5 with transactions")
+                .doesNotContain("seeds: 100 to 104");
+    }
 }

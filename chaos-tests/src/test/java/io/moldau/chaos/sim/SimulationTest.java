@@ -8,6 +8,7 @@ import io.moldau.chaos.sim.world.Mix;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.env.Invariant;
 import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -27,19 +28,22 @@ class SimulationTest {
         long deadline = System.nanoTime() + SECONDS * 1_000_000_000;
 
         // when
-        var failure = run.run(number -> FROM + number, SEEDS, deadline);
+        var failure = run.run(FROM, SEEDS, deadline);
 
         // then
         assertThat(failure.map(verdict -> verdict.failure() + "\n" + verdict.mix())).isEmpty();
         assertThat(run.acknowledgedRecords()).isGreaterThan(run.seeds() * 10);
         assertThat(run.leaderEpochs()).isGreaterThan(run.seeds() * 2);
-        assertThat(run.acknowledgedCommits()).isGreaterThan(run.seedsWithGroups() * 5);
-        assertThat(run.takeovers()).isGreaterThan(run.seedsWithGroups());
+        assertThat(run.acknowledgedCommits()).isGreaterThan(run.seedsWith(Subject.GROUPS) * 5);
+        assertThat(run.takeovers()).isGreaterThan(run.seedsWith(Subject.GROUPS));
     }
 
     /// Each had found a mistake, of Moldau's or of the judge's.
     @ParameterizedTest
-    @ValueSource(longs = {50002266, 51000550, 60000006, 60003464, 60011654, 73036412, 83147613})
+    @ValueSource(
+            longs = {
+                50002266, 51000550, 60000006, 60003464, 60011654, 73036412, 83147613, 84043892
+            })
     void keepsItsPromisesForSeedsThatFailedBefore(long seed) {
         var verdict =
                 Simulation.run(Mix.of(seed, EnumSet.noneOf(Fault.class)), Rules.PRODUCTION, false);
@@ -110,5 +114,24 @@ class SimulationTest {
         assertThat(shrunk.failed()).isTrue();
         assertThat(failure.mix().faults()).containsAll(shrunk.mix().faults());
         assertThat(shrunk.mix().faults().size()).isLessThan(failure.mix().faults().size());
+    }
+
+    @Test
+    void aRunThatKeepsGoingNamesEverySeedThatFailed() {
+        // given
+        var mutant = Mutant.ANSWERS_BEFORE_COMMIT;
+        var failing =
+                LongStream.rangeClosed(1, 6)
+                        .boxed()
+                        .filter(seed ->
+                                Simulation.run(Mix.of(seed, Set.of()), mutant, false).failed())
+                        .toList();
+        var run = new SeedRun(mutant, Set.of(), Set.of(), true);
+
+        // when
+        run.run(1, 6, System.nanoTime() + 600_000_000_000L);
+
+        // then
+        assertThat(run.failedSeeds()).hasSizeGreaterThan(1).isEqualTo(failing);
     }
 }

@@ -3,6 +3,7 @@ package io.moldau.chaos.sim;
 import com.google.errorprone.annotations.Immutable;
 import io.moldau.broker.group.GroupStore;
 import io.moldau.chaos.sim.world.Rules;
+import io.moldau.env.sim.SimDisk;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.BeginProducer;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
@@ -11,11 +12,15 @@ import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.Marker;
 import io.moldau.metadata.MetadataCommand.NoteMarkers;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
-/// Bugs of transactions, planted where a node brings what producers ask for before the quorum.
+/// Bugs of transactions, planted where a node brings what producers ask for before the quorum, and
+/// where it keeps what was aborted.
 public enum TransactionMutant implements Rules {
     /// Answers a commit before anybody has decided it.
     TELLS_OF_COMMITS_TOO_EARLY(TransactionMutant::early),
@@ -37,6 +42,21 @@ public enum TransactionMutant implements Rules {
     FORGETS_OFFSETS(TransactionMutant::withoutOffsets),
     /// Commits the offsets of a transaction that is given up.
     MOVES_OFFSETS_ALL_THE_SAME(TransactionMutant::offsetsOfTheAborted),
+    /// Takes a marker for that of the producer's next epoch as well.
+    MARKS_THE_WRONG_EPOCH(TransactionMutant::nextEpochToo),
+    /// Forgets to mark a partition that another leader has taken over.
+    FORGETS_A_PARTITION_AT_A_TAKEOVER(TransactionMutant::withoutTakenOver),
+    /// Comes back without the ranges that were aborted.
+    LOSES_WHAT_WAS_ABORTED(GroupStore::submit) {
+        @Override
+        public void beforeRecovery(SimDisk disk, Path root) {
+            for (var folder : disk.list(root)) {
+                disk.list(root.resolve(folder)).stream()
+                        .filter(name -> name.endsWith(".txnindex"))
+                        .forEach(name -> disk.delete(root.resolve(folder, name)));
+            }
+        }
+    },
     /// Tells offsets as its node knows them, whatever was answered elsewhere.
     TELLS_OLD_OFFSETS(GroupStore::submit) {
         @Override
@@ -126,13 +146,38 @@ public enum TransactionMutant implements Rules {
 
     private static CompletableFuture<Outcome> withoutMarkers(
             GroupStore store, MetadataCommand command) {
+        return forgetting(store, command, _ -> true);
+    }
+
+    private static CompletableFuture<Outcome> withoutTakenOver(
+            GroupStore store, MetadataCommand command) {
+        return forgetting(store, command, id -> isTakenOver(id, store));
+    }
+
+    private static boolean isTakenOver(PartitionId id, GroupStore store) {
+        return store.image().topic(id.topicId()).partitions().get(id.partition()).leaderEpoch() > 0;
+    }
+
+    private static CompletableFuture<Outcome> nextEpochToo(
+            GroupStore store, MetadataCommand command) {
+        if (command instanceof NoteMarkers(var markers)) {
+            var wrong =
+                    markers.stream()
+                            .map(marker -> new Marker(next(marker.producer()), marker.partition()));
+            var _ = store.submit(new NoteMarkers(wrong.toList()));
+        }
+        return store.submit(command);
+    }
+
+    private static CompletableFuture<Outcome> forgetting(
+            GroupStore store, MetadataCommand command, Predicate<PartitionId> isForgotten) {
         var decided = store.submit(command);
         if (command instanceof EndTransaction end) {
             var known = store.image().transactions().get(end.transactionalId());
             if (known != null && known.open() != null) {
                 var markers = new ArrayList<Marker>();
-                known.open()
-                        .partitions()
+                known.open().partitions().stream()
+                        .filter(isForgotten)
                         .forEach(partition -> markers.add(new Marker(end.producer(), partition)));
                 var _ = store.submit(new NoteMarkers(markers));
             }
