@@ -49,7 +49,12 @@ final class LogFiles {
     }
 
     private static List<Path> some(Path data, Random luck) throws IOException {
-        var all = new ArrayList<>(partitions(data));
+        var all = new ArrayList<Path>();
+        for (var folder : partitions(data)) {
+            if (!files(folder, LOG).isEmpty()) { // The first record makes the first segment.
+                all.add(folder);
+            }
+        }
         if (all.isEmpty()) {
             return all;
         }

@@ -11,7 +11,6 @@ import java.util.Set;
 final class Crew implements AutoCloseable {
     private static final int MEMBERS = 3;
     private static final int ADMINS = 3;
-    private static final int TRANSACTORS = 4;
     private static final double ADMIN_OPERATIONS_PER_SECOND = 1;
 
     /// Time for nodes to hear the last of what the controller decided.
@@ -59,7 +58,7 @@ final class Crew implements AutoCloseable {
     }
 
     void startTransactors(Random random) {
-        for (int i = 0; i < TRANSACTORS; i++) {
+        for (int i = 0; i < Transactor.COUNT; i++) {
             senders.add(new Transactor(scene, "transactor-" + i, random.nextLong()));
         }
     }

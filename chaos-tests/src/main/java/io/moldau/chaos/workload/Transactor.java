@@ -28,12 +28,14 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /// Now and then it gives a transaction up, and now and then its successor comes before it has
 /// committed.
 final class Transactor extends ClientThread {
+    /// So many share the records that a run may send in a second.
+    static final int COUNT = 4;
+
     private static final int SENDS_MAX = 5;
     private static final int BACK_MAX = 200;
     private static final double ABORTS = 0.1;
     private static final double SUCCESSORS = 0.03;
     private static final Duration POLL = Duration.ofMillis(50);
-    private static final Duration PAUSE = Duration.ofMillis(5);
     private static final Duration AGAIN = Duration.ofMillis(300);
 
     private final Scene scene;
@@ -92,8 +94,11 @@ final class Transactor extends ClientThread {
         assign(consumer, process);
         boolean goesOn = true;
         while (goesOn && goesOn()) {
-            goesOn = transact(producer, consumer, process);
-            Threads.pause(PAUSE);
+            var sends = newSends();
+            goesOn = transact(sends, producer, consumer, process);
+            Threads.pause(
+                    Duration.ofSeconds((long) sends.size() * COUNT)
+                            .dividedBy(scene.plan().recordsPerSecond()));
         }
         if (takeCrash() && goesOn) {
             scene.history().crash(process, Notes.NONE);
@@ -114,10 +119,10 @@ final class Transactor extends ClientThread {
 
     /// @return whether the producer can go on under this process
     private boolean transact(
+            List<Send> sends,
             KafkaProducer<byte[], byte[]> producer,
             KafkaConsumer<byte[], byte[]> consumer,
             int process) {
-        var sends = newSends();
         var asked = new ArrayList<Mop>(sends);
         boolean polls = random.nextInt(4) > 0;
         if (polls) {

@@ -28,6 +28,9 @@ public final class Workload implements AutoCloseable {
     /// What a log does not have so long after the cluster was whole, it has lost.
     private static final Duration LOST_AFTER = Duration.ofSeconds(20);
 
+    /// Longer than a transactional producer waits for anything.
+    private static final Duration CHOSEN_WITHIN = Duration.ofSeconds(45);
+
     /// Topics that are made for the records of a run.
     private static final String TOPIC_PREFIX = "chaos-";
 
@@ -138,6 +141,9 @@ public final class Workload implements AutoCloseable {
     ///
     /// @param timeout for catching up, and again for reading
     public WorkloadResult finish(Duration timeout) {
+        if (plan.kinds().contains(WorkloadKind.TXN)) {
+            awaitRecordsEverywhere();
+        }
         crew.stopSending();
         boolean nothingCut = awaitLogEnds();
         boolean caughtUp = crew.awaitGroups(System.nanoTime() + timeout.toNanos());
@@ -151,6 +157,19 @@ public final class Workload implements AutoCloseable {
                 scene.meter().samples(),
                 crew.skipped(),
                 nothingCut && caughtUp && complete);
+    }
+
+    /// Transactions choose their partitions by chance: one that none has come to since the last
+    /// fault would be taken for one that has not recovered.
+    private void awaitRecordsEverywhere() {
+        long deadlineNanos = System.nanoTime() + CHOSEN_WITHIN.toNanos();
+        for (int key = 0; key < scene.keys().size(); key++) {
+            long end = scene.keys().acknowledgedEnd(key);
+            while (scene.keys().acknowledgedEnd(key) == end
+                    && System.nanoTime() - deadlineNanos < 0) {
+                Threads.pause(Duration.ofMillis(10));
+            }
+        }
     }
 
     private boolean awaitLogEnds() {

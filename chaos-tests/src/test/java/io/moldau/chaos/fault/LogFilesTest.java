@@ -165,4 +165,18 @@ class LogFilesTest {
             assertThat(LogFiles.isScrubbed(data)).isTrue();
         }
     }
+
+    @Test
+    void aPartitionThatHasNoSegmentYetIsLeftAlone() throws IOException {
+        // given
+        Files.delete(log(0));
+        Files.delete(log(5));
+
+        // when
+        var said =
+                List.of(LogFiles.truncate(data, new Random(1)), LogFiles.flip(data, new Random(1)));
+
+        // then
+        assertThat(said).allMatch(line -> line.endsWith(" in 0 partitions"));
+    }
 }
