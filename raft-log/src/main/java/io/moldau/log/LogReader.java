@@ -34,7 +34,8 @@ final class LogReader {
                 if (length == 0) {
                     return nothing;
                 }
-                int sound = scrubs.soundBytes(i, position, length, offset);
+                boolean isSearched = position != positions.find(offset);
+                int sound = scrubs.soundBytes(i, position, length, offset, isSearched);
                 return nothing.with(segment.slice(position, sound));
             }
             if (segments.endOffset(i, end) >= limit) {

@@ -108,13 +108,17 @@ final class LogScrubs {
     ///
     /// @param index of their segment
     /// @param offset that was asked for
+    /// @param isSearched whether headers led to the position: one that has rotted stops a search
+    ///   for any later offset
     /// @return how many of the `length` bytes may be given, at least one batch: the damage behind
     ///   them is met by whoever reads on
     /// @throws DamagedLogException already the first batch is not what was written
-    int soundBytes(int index, int position, int length, long offset) {
-        if (offset >= flushes.recoveryPoint()) {
+    int soundBytes(int index, int position, int length, long offset, boolean isSearched) {
+        boolean isFlushed = offset < flushes.recoveryPoint();
+        if (!isFlushed && !isSearched) {
             return length;
         }
+        int doubtedEnd = position + (isFlushed ? length : 1);
         var segment = segments.get(index);
         long end = segments.endOffset(index, bounds.endOffset());
         var known = epochs.sound(segments);
@@ -125,7 +129,7 @@ final class LogScrubs {
         long soundEnd = position;
         String flaw = null;
         // Where the last one belongs may take the one behind it to tell.
-        while (flaw == null && Math.max(soundEnd, batches.position()) < position + length) {
+        while (flaw == null && Math.max(soundEnd, batches.position()) < doubtedEnd) {
             if (!batches.next()) {
                 flaw = batches.flaw() == null ? sequence.flawOfEnd() : batches.flaw();
                 break;

@@ -112,6 +112,18 @@ class RottenOffsetTest {
         assertThat(read.limit()).isEqualTo(2 * BATCH_BYTES);
     }
 
+    /// Seed 95022500 of the simulation.
+    @Test
+    void aSearchForWhatIsNotFlushedDoesNotEndAtARottenBatchBeforeIt() {
+        // given
+        fixture.append(2, 3);
+        rot(BATCHES - 1, 52);
+
+        // when, then
+        assertThatThrownBy(() -> read(3 * BATCHES + 1, BATCH_BYTES))
+                .isInstanceOf(DamagedLogException.class);
+    }
+
     /// It still holds the offset that is asked for, at another record.
     @Test
     void aBatchThatIsReadAloneIsHeldAgainstTheNextOne() {
