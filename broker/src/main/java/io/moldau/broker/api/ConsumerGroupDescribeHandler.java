@@ -1,7 +1,7 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
@@ -32,9 +32,9 @@ public final class ConsumerGroupDescribeHandler
     private static final byte CONSUMER_MEMBER = 1;
 
     private final GroupCoordinator groups;
-    private final GroupStore store;
+    private final MetadataStore store;
 
-    public ConsumerGroupDescribeHandler(GroupCoordinator groups, GroupStore store) {
+    public ConsumerGroupDescribeHandler(GroupCoordinator groups, MetadataStore store) {
         this.groups = groups;
         this.store = store;
     }

@@ -1,6 +1,6 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.group.CoordinatorSeat;
+import io.moldau.broker.coordinator.CoordinatorSeat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

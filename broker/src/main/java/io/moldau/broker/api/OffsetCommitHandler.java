@@ -1,7 +1,7 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -32,13 +32,16 @@ public final class OffsetCommitHandler
     private static final short TOPIC_ID_VERSION = 10;
 
     private final GroupCoordinator groups;
-    private final GroupStore store;
+    private final MetadataStore store;
     private final IntSupplier metadataMaxChars;
     private final Clock clock;
 
     /// @param metadataMaxChars `offset.metadata.max.bytes`, which Kafka counts in characters
     public OffsetCommitHandler(
-            GroupCoordinator groups, GroupStore store, IntSupplier metadataMaxChars, Clock clock) {
+            GroupCoordinator groups,
+            MetadataStore store,
+            IntSupplier metadataMaxChars,
+            Clock clock) {
         this.groups = groups;
         this.store = store;
         this.metadataMaxChars = metadataMaxChars;

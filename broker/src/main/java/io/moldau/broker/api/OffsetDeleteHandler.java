@@ -1,7 +1,7 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import java.util.ArrayList;
 import java.util.Map;
@@ -20,9 +20,9 @@ import org.apache.kafka.common.protocol.Errors;
 public final class OffsetDeleteHandler
         implements RequestHandler<OffsetDeleteRequestData, OffsetDeleteResponseData> {
     private final GroupCoordinator groups;
-    private final GroupStore store;
+    private final MetadataStore store;
 
-    public OffsetDeleteHandler(GroupCoordinator groups, GroupStore store) {
+    public OffsetDeleteHandler(GroupCoordinator groups, MetadataStore store) {
         this.groups = groups;
         this.store = store;
     }

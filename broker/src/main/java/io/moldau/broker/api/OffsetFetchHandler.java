@@ -1,7 +1,7 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
@@ -47,9 +47,9 @@ public final class OffsetFetchHandler
     private static final int NO_EPOCH = -1;
 
     private final GroupCoordinator groups;
-    private final GroupStore store;
+    private final MetadataStore store;
 
-    public OffsetFetchHandler(GroupCoordinator groups, GroupStore store) {
+    public OffsetFetchHandler(GroupCoordinator groups, MetadataStore store) {
         this.groups = groups;
         this.store = store;
     }

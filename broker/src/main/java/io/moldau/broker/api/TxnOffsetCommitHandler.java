@@ -1,7 +1,7 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand;
@@ -39,7 +39,7 @@ public final class TxnOffsetCommitHandler
     private static final short TOPIC_ID_VERSION = 6;
 
     private final GroupCoordinator groups;
-    private final GroupStore store;
+    private final MetadataStore store;
     private final TransactionCoordinator transactions;
     private final IntSupplier metadataMaxChars;
     private final Clock clock;
@@ -47,7 +47,7 @@ public final class TxnOffsetCommitHandler
     /// @param metadataMaxChars `offset.metadata.max.bytes`, which Kafka counts in characters
     public TxnOffsetCommitHandler(
             GroupCoordinator groups,
-            GroupStore store,
+            MetadataStore store,
             TransactionCoordinator transactions,
             IntSupplier metadataMaxChars,
             Clock clock) {

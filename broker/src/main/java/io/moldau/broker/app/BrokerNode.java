@@ -3,10 +3,10 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.console.NodeView;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.disk.DiskWatch;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupSettings;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.broker.metrics.ClusterChanges;
 import io.moldau.broker.metrics.Collector;
 import io.moldau.broker.metrics.MetricsPush;
@@ -120,7 +120,7 @@ public final class BrokerNode implements AutoCloseable {
         var groups = startGroups(settings, coordinators);
         var transactions =
                 new TransactionCoordinator(
-                        GroupStore.of(quorum),
+                        MetadataStore.of(quorum),
                         partitions,
                         () -> TransactionLimits.read(settings.current()::getLong),
                         coordinators.all().getFirst(),
@@ -319,7 +319,9 @@ public final class BrokerNode implements AutoCloseable {
     private GroupCoordinator startGroups(ConfigService settings, Shards shards) {
         var now = groupSettings(settings.current());
         var groups =
-                opened(new GroupCoordinator(nodeId(), shards, GroupStore.of(quorum), now, clock));
+                opened(
+                        new GroupCoordinator(
+                                nodeId(), shards, MetadataStore.of(quorum), now, clock));
         settings.onBrokerConfigChanged(changed -> groups.obey(groupSettings(changed)));
         groups.obey(groupSettings(settings.current())); // Changed meanwhile, perhaps.
         quorum.onPublished(groups);

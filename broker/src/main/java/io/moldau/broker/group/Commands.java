@@ -1,5 +1,6 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
@@ -23,9 +24,9 @@ final class Commands {
     private static final long AGAIN_MS = 500;
 
     private final GroupTable table;
-    private final GroupStore store;
+    private final MetadataStore store;
 
-    Commands(GroupTable table, GroupStore store) {
+    Commands(GroupTable table, MetadataStore store) {
         this.table = table;
         this.store = store;
     }
@@ -91,7 +92,7 @@ final class Commands {
                     var _ = table.schedule(AGAIN_MS, () -> saveMembers(slot, host));
                 }
             }
-            case Outcome.Refused _ -> host.untold().fail(Seats.elsewhere(slot.groupId()));
+            case Outcome.Refused _ -> host.untold().fail(GroupSlot.elsewhere(slot.groupId()));
         }
         table.settle(slot);
     }

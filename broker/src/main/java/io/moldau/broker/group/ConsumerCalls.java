@@ -1,5 +1,6 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.coordinator.Seats;
 import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.ConsumerGroup;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
@@ -81,7 +82,7 @@ final class ConsumerCalls {
                                         when error == Errors.COORDINATOR_NOT_AVAILABLE ->
                                         untold.failUnknown();
                                 case Outcome.Refused _ ->
-                                        untold.fail(Seats.elsewhere(slot.groupId()));
+                                        untold.fail(GroupSlot.elsewhere(slot.groupId()));
                             }
                         }));
         table.settle(successor);
@@ -160,7 +161,7 @@ final class ConsumerCalls {
                     if (isHere) {
                         return answer;
                     }
-                    throw Seats.elsewhere(slot.groupId());
+                    throw GroupSlot.elsewhere(slot.groupId());
                 });
     }
 

@@ -1,5 +1,7 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.coordinator.MetadataStore;
+import io.moldau.broker.coordinator.Seats;
 import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
 import io.moldau.broker.group.consumer.Heartbeat;
@@ -34,7 +36,7 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// A group belongs to the table that its id hashes to, whose tasks run one after the other: on the
 /// calling thread where nothing else is under way, else on the one that is at it. What a group
-/// decides is made durable through [GroupStore] before anybody is told. May be called from any
+/// decides is made durable through [MetadataStore] before anybody is told. May be called from any
 /// thread, and answers come on any; no task waits for anything.
 ///
 /// A call for a group that another node coordinates fails with [NotCoordinatorException]. A node
@@ -42,7 +44,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// image, so there is nothing to load.
 public final class GroupCoordinator implements ImageListener, AutoCloseable {
     private final Shards shards;
-    private final GroupStore store;
+    private final MetadataStore store;
     private volatile GroupSettings settings;
     private final Clock clock;
     private final Seats seats;
@@ -54,12 +56,12 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// @param self this node's id
     /// @param shards may be shared; not closed by this
     public GroupCoordinator(
-            int self, Shards shards, GroupStore store, GroupSettings settings, Clock clock) {
+            int self, Shards shards, MetadataStore store, GroupSettings settings, Clock clock) {
         this.shards = shards;
         this.store = store;
         this.settings = settings;
         this.clock = clock;
-        this.seats = new Seats(self, store);
+        this.seats = Seats.ofGroups(self, store);
         this.topics = Topics.of(store.image());
         var steadyMs = steadyMs(clock);
         this.tables =

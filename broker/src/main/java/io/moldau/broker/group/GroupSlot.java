@@ -4,6 +4,7 @@ import static io.moldau.env.Invariant.check;
 
 import io.moldau.broker.shard.Timer;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.jspecify.annotations.Nullable;
 
 /// A group in the memory of its table.
@@ -30,6 +31,12 @@ final class GroupSlot {
     GroupSlot(Group group, int coordinatorEpoch) {
         this.group = group;
         this.coordinatorEpoch = coordinatorEpoch;
+    }
+
+    /// For who asks for a group that has no slot here.
+    static NotCoordinatorException elsewhere(String groupId) {
+        return new NotCoordinatorException(
+                "Group %s is not coordinated by this node.".formatted(groupId));
     }
 
     String groupId() {

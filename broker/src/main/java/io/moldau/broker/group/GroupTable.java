@@ -1,5 +1,8 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.coordinator.MetadataStore;
+import io.moldau.broker.coordinator.Seats;
+import io.moldau.broker.coordinator.Serial;
 import io.moldau.broker.group.consumer.ConsumerGroup;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.Topics;
@@ -34,7 +37,7 @@ final class GroupTable implements Executor {
     private final Shard shard;
     private final Serial serial;
     private final Seats seats;
-    private final GroupStore store;
+    private final MetadataStore store;
     private GroupSettings settings;
     private final LongSupplier nowMs;
     private final Commands commands;
@@ -47,7 +50,7 @@ final class GroupTable implements Executor {
     GroupTable(
             Shard shard,
             Seats seats,
-            GroupStore store,
+            MetadataStore store,
             GroupSettings settings,
             Supplier<Topics> topics,
             LongSupplier nowMs) {
@@ -125,7 +128,7 @@ final class GroupTable implements Executor {
                             if (isHere) {
                                 caller.complete(answer);
                             } else {
-                                caller.fail(Seats.elsewhere(slot.groupId()));
+                                caller.fail(GroupSlot.elsewhere(slot.groupId()));
                             }
                         }));
     }
@@ -255,7 +258,7 @@ final class GroupTable implements Executor {
             case ClassicGroup group -> step(slot, group, new GroupEvent.Resign());
             case ConsumerHost host -> {
                 slot.cancelTimer();
-                host.untold().fail(Seats.elsewhere(slot.groupId()));
+                host.untold().fail(GroupSlot.elsewhere(slot.groupId()));
             }
         }
     }
@@ -272,7 +275,7 @@ final class GroupTable implements Executor {
         }
         int epoch = seats.epochOf(groupId);
         if (epoch == Seats.NOT_HERE) {
-            throw Seats.elsewhere(groupId);
+            throw GroupSlot.elsewhere(groupId);
         }
         return slots.computeIfAbsent(groupId, id -> new GroupSlot(saved(id), epoch));
     }

@@ -1,5 +1,7 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.coordinator.MetadataStore;
+import io.moldau.broker.coordinator.Seats;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
@@ -23,9 +25,9 @@ final class OffsetCalls {
     private final GroupTable table;
     private final Commands commands;
     private final Seats seats;
-    private final GroupStore store;
+    private final MetadataStore store;
 
-    OffsetCalls(GroupTable table, Commands commands, Seats seats, GroupStore store) {
+    OffsetCalls(GroupTable table, Commands commands, Seats seats, MetadataStore store) {
         this.table = table;
         this.commands = commands;
         this.seats = seats;

@@ -1,6 +1,6 @@
 package io.moldau.broker.txn;
 
-import io.moldau.broker.group.GroupStore;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.partition.Lookup;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Partitions;
@@ -33,7 +33,7 @@ final class Markers {
     private static final long TOLD_TOGETHER_MS = 50;
 
     private final Partitions partitions;
-    private final GroupStore metadata;
+    private final MetadataStore metadata;
     private final Shard shard;
 
     /// Those that are being written, or of which the metadata has yet to hear.
@@ -44,7 +44,7 @@ final class Markers {
     private final AtomicBoolean toBeTold = new AtomicBoolean();
 
     /// @param shard for what is to be done at its time
-    Markers(Partitions partitions, GroupStore metadata, Shard shard) {
+    Markers(Partitions partitions, MetadataStore metadata, Shard shard) {
         this.partitions = partitions;
         this.metadata = metadata;
         this.shard = shard;

@@ -1,7 +1,7 @@
 package io.moldau.broker.txn;
 
-import io.moldau.broker.group.CoordinatorSeat;
-import io.moldau.broker.group.GroupStore;
+import io.moldau.broker.coordinator.MetadataStore;
+import io.moldau.broker.coordinator.Seats;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /// Brings what transactional producers ask for before the metadata quorum, which decides it.
 ///
-/// Any node may be asked. Only what nobody asks for has a node of its own, the one that
-/// [CoordinatorSeat] names: it aborts transactions whose producers have gone silent, and forgets
-/// those that do not come back. Any thread.
+/// Any node may be asked. Only what nobody asks for has a node of its own, the one that [Seats]
+/// names: it aborts transactions whose producers have gone silent, and forgets those that do not
+/// come back. Any thread.
 public final class TransactionCoordinator implements ImageListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(TransactionCoordinator.class);
 
@@ -50,8 +50,8 @@ public final class TransactionCoordinator implements ImageListener {
     /// How long a node may be behind the answer that gave a producer its epoch.
     private static final long BEHIND_MS_MAX = 100;
 
-    private final int self;
-    private final GroupStore metadata;
+    private final Seats seats;
+    private final MetadataStore metadata;
     private final Partitions partitions;
     private final Markers markers;
     private final Supplier<TransactionLimits> limits;
@@ -64,12 +64,13 @@ public final class TransactionCoordinator implements ImageListener {
 
     /// @param shard for what is to be done at its time; not closed by this
     public TransactionCoordinator(
-            GroupStore metadata,
+            MetadataStore metadata,
             Partitions partitions,
             Supplier<TransactionLimits> limits,
             Shard shard,
             Clock clock) {
-        this.self = partitions.nodeId();
+        this.seats = Seats.ofTransactions(partitions.nodeId(), metadata);
+        seats.open(); // At once: what is asked from here holds by its producer's epoch alone.
         this.metadata = metadata;
         this.partitions = partitions;
         this.markers = new Markers(partitions, metadata, shard);
@@ -249,16 +250,9 @@ public final class TransactionCoordinator implements ImageListener {
 
     /// Those that this node is to look after.
     public List<TransactionImage> mine() {
-        var image = metadata.image();
-        var mine = new ArrayList<TransactionImage>();
-        for (var transaction : image.transactions().all()) {
-            if (CoordinatorSeat.ofTransactions(transaction.transactionalId(), image)
-                    .filter(seat -> seat.node() == self)
-                    .isPresent()) {
-                mine.add(transaction);
-            }
-        }
-        return mine;
+        return metadata.image().transactions().all().stream()
+                .filter(transaction -> seats.isHere(transaction.transactionalId()))
+                .toList();
     }
 
     void abortOverdue(long nowMs) {

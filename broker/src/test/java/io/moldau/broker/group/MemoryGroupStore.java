@@ -1,5 +1,6 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImageListener;
@@ -28,7 +29,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
 /// The quorum's decisions without its log: applies a command at once, or when it is told to.
-public final class MemoryGroupStore implements GroupStore {
+public final class MemoryGroupStore implements MetadataStore {
     private static final int COORDINATOR_PARTITIONS = 5;
 
     private final MetadataState state = new MetadataState();

@@ -1,6 +1,6 @@
 package io.moldau.chaos.sim;
 
-import io.moldau.broker.group.GroupStore;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
@@ -8,10 +8,10 @@ import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /// Production's, but for what a mutant changes.
-class ChangedStore implements GroupStore {
-    final GroupStore store;
+class ChangedStore implements MetadataStore {
+    final MetadataStore store;
 
-    ChangedStore(GroupStore store) {
+    ChangedStore(MetadataStore store) {
         this.store = store;
     }
 

@@ -1,7 +1,7 @@
 package io.moldau.chaos.sim;
 
 import com.google.errorprone.annotations.Immutable;
-import io.moldau.broker.group.GroupStore;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.consumer.Heartbeat;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.metadata.ClusterImage;
@@ -62,7 +62,7 @@ enum ConsumerMutant implements Rules {
     /// What stands between a coordinator and the metadata in its stead.
     @Immutable
     private interface Change {
-        GroupStore of(GroupStore store);
+        MetadataStore of(MetadataStore store);
     }
 
     private final Change change;
@@ -72,7 +72,7 @@ enum ConsumerMutant implements Rules {
     }
 
     @Override
-    public GroupStore groupStore(GroupStore store) {
+    public MetadataStore groupStore(MetadataStore store) {
         return change.of(store);
     }
 
@@ -92,7 +92,7 @@ enum ConsumerMutant implements Rules {
     }
 
     private static final class Unfenced extends ChangedStore {
-        Unfenced(GroupStore store) {
+        Unfenced(MetadataStore store) {
             super(store);
         }
 
@@ -115,7 +115,7 @@ enum ConsumerMutant implements Rules {
     private static final class OwnGroups extends ChangedStore {
         private final Set<String> saved = new HashSet<>();
 
-        OwnGroups(GroupStore store) {
+        OwnGroups(MetadataStore store) {
             super(store);
         }
 
@@ -141,7 +141,7 @@ enum ConsumerMutant implements Rules {
     }
 
     private static final class OlderEpochs extends ChangedStore {
-        OlderEpochs(GroupStore store) {
+        OlderEpochs(MetadataStore store) {
             super(store);
         }
 
@@ -168,7 +168,7 @@ enum ConsumerMutant implements Rules {
     private abstract static class ChangedSaves extends ChangedStore {
         private int saves;
 
-        ChangedSaves(GroupStore store) {
+        ChangedSaves(MetadataStore store) {
             super(store);
         }
 
@@ -196,7 +196,7 @@ enum ConsumerMutant implements Rules {
     }
 
     private static final class NoPartitions extends ChangedSaves {
-        NoPartitions(GroupStore store) {
+        NoPartitions(MetadataStore store) {
             super(store);
         }
 
@@ -224,7 +224,7 @@ enum ConsumerMutant implements Rules {
     }
 
     private static final class Forgetful extends ChangedSaves {
-        Forgetful(GroupStore store) {
+        Forgetful(MetadataStore store) {
             super(store);
         }
 
@@ -237,7 +237,7 @@ enum ConsumerMutant implements Rules {
     }
 
     private static final class NoFarewell extends ChangedSaves {
-        NoFarewell(GroupStore store) {
+        NoFarewell(MetadataStore store) {
             super(store);
         }
 
@@ -255,7 +255,7 @@ enum ConsumerMutant implements Rules {
     private static final class Careless extends ChangedStore {
         private int saves;
 
-        Careless(GroupStore store) {
+        Careless(MetadataStore store) {
             super(store);
         }
 
@@ -270,7 +270,7 @@ enum ConsumerMutant implements Rules {
     private static final class Repeating extends ChangedStore {
         private @Nullable ChangeConsumerGroup last;
 
-        Repeating(GroupStore store) {
+        Repeating(MetadataStore store) {
             super(store);
         }
 

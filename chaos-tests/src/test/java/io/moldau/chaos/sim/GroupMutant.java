@@ -1,7 +1,7 @@
 package io.moldau.chaos.sim;
 
 import com.google.errorprone.annotations.Immutable;
-import io.moldau.broker.group.GroupStore;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -55,7 +55,7 @@ enum GroupMutant implements Rules {
     /// What stands between a coordinator and the metadata in its stead.
     @Immutable
     private interface Change {
-        GroupStore of(GroupStore store);
+        MetadataStore of(MetadataStore store);
     }
 
     private final Change change;
@@ -65,12 +65,12 @@ enum GroupMutant implements Rules {
     }
 
     @Override
-    public GroupStore groupStore(GroupStore store) {
+    public MetadataStore groupStore(MetadataStore store) {
         return change.of(store);
     }
 
     private static final class NoBarrier extends ChangedStore {
-        NoBarrier(GroupStore store) {
+        NoBarrier(MetadataStore store) {
             super(store);
         }
 
@@ -81,7 +81,7 @@ enum GroupMutant implements Rules {
     }
 
     private static final class Unfenced extends ChangedStore {
-        Unfenced(GroupStore store) {
+        Unfenced(MetadataStore store) {
             super(store);
         }
 
@@ -107,7 +107,7 @@ enum GroupMutant implements Rules {
     private static final class OwnCommits extends ChangedStore implements CommittedOffsets {
         private final Set<String> own = new HashSet<>();
 
-        OwnCommits(GroupStore store) {
+        OwnCommits(MetadataStore store) {
             super(store);
         }
 
@@ -148,7 +148,7 @@ enum GroupMutant implements Rules {
     private static final class OwnMembers extends ChangedStore {
         private final Set<String> saved = new HashSet<>();
 
-        OwnMembers(GroupStore store) {
+        OwnMembers(MetadataStore store) {
             super(store);
         }
 
@@ -177,7 +177,7 @@ enum GroupMutant implements Rules {
         private final Map<String, GroupImage> newest = new HashMap<>();
         private final Map<String, GroupImage> older = new HashMap<>();
 
-        OlderGroups(GroupStore store) {
+        OlderGroups(MetadataStore store) {
             super(store);
         }
 
@@ -203,7 +203,7 @@ enum GroupMutant implements Rules {
     private static final class Forgetful extends ChangedStore {
         private int commands;
 
-        Forgetful(GroupStore store) {
+        Forgetful(MetadataStore store) {
             super(store);
         }
 

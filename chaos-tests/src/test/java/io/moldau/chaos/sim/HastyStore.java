@@ -1,6 +1,6 @@
 package io.moldau.chaos.sim;
 
-import io.moldau.broker.group.GroupStore;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 final class HastyStore extends ChangedStore {
     private final Class<? extends MetadataCommand> kind;
 
-    HastyStore(GroupStore store, Class<? extends MetadataCommand> kind) {
+    HastyStore(MetadataStore store, Class<? extends MetadataCommand> kind) {
         super(store);
         this.kind = kind;
     }

@@ -1,9 +1,9 @@
 package io.moldau.chaos.sim;
 
 import com.google.protobuf.ByteString;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupEvent.Join;
 import io.moldau.broker.group.GroupEvent.Protocol;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.metadata.ConsumerGroupImage.Member;
 import io.moldau.metadata.MetadataCommand;
@@ -41,7 +41,7 @@ enum MigrationMutant implements Rules {
     /// Takes members along and not what they read.
     FORGETS_WHAT_ITS_MEMBERS_READ {
         @Override
-        public GroupStore groupStore(GroupStore store) {
+        public MetadataStore groupStore(MetadataStore store) {
             return new Forgetful(store);
         }
     };
@@ -56,7 +56,7 @@ enum MigrationMutant implements Rules {
     }
 
     private static final class Forgetful extends ChangedStore {
-        Forgetful(GroupStore store) {
+        Forgetful(MetadataStore store) {
             super(store);
         }
 

@@ -1,7 +1,7 @@
 package io.moldau.chaos.sim;
 
 import com.google.errorprone.annotations.Immutable;
-import io.moldau.broker.group.GroupStore;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.metadata.MetadataCommand;
@@ -47,7 +47,7 @@ public enum TransactionMutant implements Rules {
     /// Forgets to mark a partition that another leader has taken over.
     FORGETS_A_PARTITION_AT_A_TAKEOVER(TransactionMutant::withoutTakenOver),
     /// Comes back without the ranges that were aborted.
-    LOSES_WHAT_WAS_ABORTED(GroupStore::submit) {
+    LOSES_WHAT_WAS_ABORTED(MetadataStore::submit) {
         @Override
         public void beforeRecovery(SimDisk disk, Path root) {
             for (var folder : disk.list(root)) {
@@ -58,9 +58,9 @@ public enum TransactionMutant implements Rules {
         }
     },
     /// Tells offsets as its node knows them, whatever was answered elsewhere.
-    TELLS_OLD_OFFSETS(GroupStore::submit) {
+    TELLS_OLD_OFFSETS(MetadataStore::submit) {
         @Override
-        public GroupStore transactionStore(GroupStore store) {
+        public MetadataStore transactionStore(MetadataStore store) {
             return new ChangedStore(store) {
                 @Override
                 public CompletableFuture<?> barrier() {
@@ -72,7 +72,7 @@ public enum TransactionMutant implements Rules {
 
     @Immutable
     private interface Submission {
-        CompletableFuture<Outcome> submit(GroupStore store, MetadataCommand command);
+        CompletableFuture<Outcome> submit(MetadataStore store, MetadataCommand command);
     }
 
     private final Submission submission;
@@ -82,7 +82,7 @@ public enum TransactionMutant implements Rules {
     }
 
     @Override
-    public GroupStore transactionStore(GroupStore store) {
+    public MetadataStore transactionStore(MetadataStore store) {
         return new ChangedStore(store) {
             @Override
             public CompletableFuture<Outcome> submit(MetadataCommand command) {
@@ -91,7 +91,7 @@ public enum TransactionMutant implements Rules {
         };
     }
 
-    private static CompletableFuture<Outcome> early(GroupStore store, MetadataCommand command) {
+    private static CompletableFuture<Outcome> early(MetadataStore store, MetadataCommand command) {
         var decided = store.submit(command);
         return command instanceof EndTransaction end && end.isCommit()
                 ? CompletableFuture.completedFuture(new Outcome.ProducerBegun(next(end.producer())))
@@ -102,7 +102,8 @@ public enum TransactionMutant implements Rules {
         return new ProducerEpoch(producer.producerId(), (short) (producer.epoch() + 1));
     }
 
-    private static CompletableFuture<Outcome> anyEpoch(GroupStore store, MetadataCommand command) {
+    private static CompletableFuture<Outcome> anyEpoch(
+            MetadataStore store, MetadataCommand command) {
         if (command instanceof EndTransaction end) {
             var known = store.image().transactions().get(end.transactionalId());
             if (known != null && known.open() != null) {
@@ -118,14 +119,15 @@ public enum TransactionMutant implements Rules {
                 end.transactionalId(), producer, isCommit, nextEpoch, end.nowMs());
     }
 
-    private static CompletableFuture<Outcome> sameEpoch(GroupStore store, MetadataCommand command) {
+    private static CompletableFuture<Outcome> sameEpoch(
+            MetadataStore store, MetadataCommand command) {
         return store.submit(
                 command instanceof EndTransaction end
                         ? ending(end, end.producer(), end.isCommit(), false)
                         : command);
     }
 
-    private static CompletableFuture<Outcome> heir(GroupStore store, MetadataCommand command) {
+    private static CompletableFuture<Outcome> heir(MetadataStore store, MetadataCommand command) {
         if (command instanceof BeginProducer begin) {
             var known = store.image().transactions().get(begin.transactionalId());
             if (known != null && known.open() != null) {
@@ -136,7 +138,8 @@ public enum TransactionMutant implements Rules {
         return store.submit(command);
     }
 
-    private static CompletableFuture<Outcome> forgiving(GroupStore store, MetadataCommand command) {
+    private static CompletableFuture<Outcome> forgiving(
+            MetadataStore store, MetadataCommand command) {
         return store.submit(command)
                 .thenApply(outcome ->
                         command instanceof EndTransaction end && outcome instanceof Outcome.Refused
@@ -145,21 +148,21 @@ public enum TransactionMutant implements Rules {
     }
 
     private static CompletableFuture<Outcome> withoutMarkers(
-            GroupStore store, MetadataCommand command) {
+            MetadataStore store, MetadataCommand command) {
         return forgetting(store, command, _ -> true);
     }
 
     private static CompletableFuture<Outcome> withoutTakenOver(
-            GroupStore store, MetadataCommand command) {
+            MetadataStore store, MetadataCommand command) {
         return forgetting(store, command, id -> isTakenOver(id, store));
     }
 
-    private static boolean isTakenOver(PartitionId id, GroupStore store) {
+    private static boolean isTakenOver(PartitionId id, MetadataStore store) {
         return store.image().topic(id.topicId()).partitions().get(id.partition()).leaderEpoch() > 0;
     }
 
     private static CompletableFuture<Outcome> nextEpochToo(
-            GroupStore store, MetadataCommand command) {
+            MetadataStore store, MetadataCommand command) {
         if (command instanceof NoteMarkers(var markers)) {
             var wrong =
                     markers.stream()
@@ -170,7 +173,7 @@ public enum TransactionMutant implements Rules {
     }
 
     private static CompletableFuture<Outcome> forgetting(
-            GroupStore store, MetadataCommand command, Predicate<PartitionId> isForgotten) {
+            MetadataStore store, MetadataCommand command, Predicate<PartitionId> isForgotten) {
         var decided = store.submit(command);
         if (command instanceof EndTransaction end) {
             var known = store.image().transactions().get(end.transactionalId());
@@ -186,7 +189,7 @@ public enum TransactionMutant implements Rules {
     }
 
     private static CompletableFuture<Outcome> commitsAll(
-            GroupStore store, MetadataCommand command) {
+            MetadataStore store, MetadataCommand command) {
         return store.submit(
                 command instanceof EndTransaction end && end.nowMs() % 7 == 0
                         ? ending(end, end.producer(), true, true)
@@ -194,7 +197,7 @@ public enum TransactionMutant implements Rules {
     }
 
     private static CompletableFuture<Outcome> offsetsAtOnce(
-            GroupStore store, MetadataCommand command) {
+            MetadataStore store, MetadataCommand command) {
         if (command instanceof CommitInTransaction commit) {
             var _ = store.submit(new CommitBlock(commit.offsets()));
         }
@@ -202,14 +205,14 @@ public enum TransactionMutant implements Rules {
     }
 
     private static CompletableFuture<Outcome> withoutOffsets(
-            GroupStore store, MetadataCommand command) {
+            MetadataStore store, MetadataCommand command) {
         return command instanceof CommitInTransaction
                 ? CompletableFuture.completedFuture(new Outcome.Done())
                 : store.submit(command);
     }
 
     private static CompletableFuture<Outcome> offsetsOfTheAborted(
-            GroupStore store, MetadataCommand command) {
+            MetadataStore store, MetadataCommand command) {
         if (command instanceof EndTransaction end && !end.isCommit()) {
             var known = store.image().transactions().get(end.transactionalId());
             if (known != null && known.open() != null) {

@@ -5,9 +5,9 @@ import io.grpc.ServerServiceDefinition;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.Sources;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.Watermarks;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.ClusterAccess;
 import io.moldau.broker.partition.DeletedUpTo;
@@ -109,7 +109,7 @@ public final class SimBroker implements ClusterAccess {
     }
 
     /// As coordinators reach it.
-    private final class Metadata implements GroupStore {
+    private final class Metadata implements MetadataStore {
         @Override
         public ClusterImage image() {
             return partitions.image();

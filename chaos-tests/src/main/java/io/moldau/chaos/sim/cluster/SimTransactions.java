@@ -1,6 +1,6 @@
 package io.moldau.chaos.sim.cluster;
 
-import io.moldau.broker.group.GroupStore;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.Lookup;
 import io.moldau.broker.partition.Partitions;
@@ -38,7 +38,7 @@ public final class SimTransactions {
             new TransactionLimits(NEVER_MS, NEVER_MS, NEVER_MS, NEVER_MS);
 
     private final Partitions partitions;
-    private final GroupStore metadata;
+    private final MetadataStore metadata;
     private final Clock clock;
     private final TransactionCoordinator coordinator;
     private final TransactionGate gate;
@@ -46,7 +46,11 @@ public final class SimTransactions {
 
     /// @param drive runs what is due on the node
     SimTransactions(
-            Partitions partitions, GroupStore metadata, Shard shard, Clock clock, Runnable drive) {
+            Partitions partitions,
+            MetadataStore metadata,
+            Shard shard,
+            Clock clock,
+            Runnable drive) {
         this.partitions = partitions;
         this.metadata = metadata;
         this.clock = clock;

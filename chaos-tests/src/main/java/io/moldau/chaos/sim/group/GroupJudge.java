@@ -1,7 +1,7 @@
 package io.moldau.chaos.sim.group;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.moldau.broker.group.CoordinatorSeat;
+import io.moldau.broker.coordinator.CoordinatorSeat;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.metadata.SimMetadata.DecisionListener;

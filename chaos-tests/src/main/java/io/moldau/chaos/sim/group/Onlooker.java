@@ -1,6 +1,6 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.CoordinatorSeat;
+import io.moldau.broker.coordinator.CoordinatorSeat;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.Luck;
 

@@ -1,9 +1,9 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.CoordinatorSeat;
+import io.moldau.broker.coordinator.CoordinatorSeat;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupSettings;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.broker.shard.Shards;
 import io.moldau.chaos.sim.cluster.NodePart;
 import io.moldau.chaos.sim.cluster.ShardDriver;
@@ -37,7 +37,7 @@ final class SimCoordinator implements NodePart {
     private int applied;
     private @Nullable ShardDriver driver;
     private @Nullable GroupCoordinator coordinator;
-    private GroupStore store;
+    private MetadataStore store;
     private boolean started;
 
     SimCoordinator(SimNode node, SimCluster cluster, GroupSettings settings, GroupJudge judge) {
@@ -245,7 +245,7 @@ final class SimCoordinator implements NodePart {
     }
 
     /// What production's coordinator sees of the metadata.
-    private final class Store implements GroupStore {
+    private final class Store implements MetadataStore {
         private final long life = node.life();
 
         @Override

@@ -1,6 +1,6 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.CoordinatorSeat;
+import io.moldau.broker.coordinator.CoordinatorSeat;
 import io.moldau.broker.group.GroupSettings;
 import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;

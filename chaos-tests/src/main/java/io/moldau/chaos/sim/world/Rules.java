@@ -3,8 +3,8 @@ package io.moldau.chaos.sim.world;
 import io.moldau.broker.api.FetchHandler;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupEvent;
-import io.moldau.broker.group.GroupStore;
 import io.moldau.broker.group.consumer.Heartbeat;
 import io.moldau.broker.replication.ReplicaCores;
 import io.moldau.env.Disk;
@@ -68,12 +68,12 @@ public interface Rules extends ReplicaCores {
     }
 
     /// The metadata as a node's group coordinator sees it.
-    default GroupStore groupStore(GroupStore store) {
+    default MetadataStore groupStore(MetadataStore store) {
         return store;
     }
 
     /// The metadata as transactional producers reach it through a node.
-    default GroupStore transactionStore(GroupStore store) {
+    default MetadataStore transactionStore(MetadataStore store) {
         return store;
     }
 

@@ -2,7 +2,7 @@ package io.moldau.chaos.sim.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.group.CoordinatorSeat;
+import io.moldau.broker.coordinator.CoordinatorSeat;
 import io.moldau.broker.group.GroupSettings;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.chaos.sim.cluster.SimCluster;

@@ -1,4 +1,4 @@
-package io.moldau.broker.group;
+package io.moldau.broker.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

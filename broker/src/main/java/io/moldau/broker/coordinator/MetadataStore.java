@@ -1,4 +1,4 @@
-package io.moldau.broker.group;
+package io.moldau.broker.coordinator;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -7,8 +7,8 @@ import io.moldau.metadata.Outcome;
 import io.moldau.quorum.MetadataQuorum;
 import java.util.concurrent.CompletableFuture;
 
-/// Where groups and their offsets are durable, as far as the coordinator needs to know.
-public interface GroupStore {
+/// Where groups, their offsets and transactions are durable, as far as coordinators need to know.
+public interface MetadataStore {
     ClusterImage image();
 
     CommittedOffsets offsets();
@@ -22,8 +22,8 @@ public interface GroupStore {
     CompletableFuture<Outcome> submit(MetadataCommand command);
 
     /// The metadata quorum.
-    static GroupStore of(MetadataQuorum quorum) {
-        return new GroupStore() {
+    static MetadataStore of(MetadataQuorum quorum) {
+        return new MetadataStore() {
             @Override
             public ClusterImage image() {
                 return quorum.image();

@@ -1,4 +1,4 @@
-package io.moldau.broker.group;
+package io.moldau.broker.coordinator;
 
 import io.moldau.env.Tasks;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// What belongs to it is touched by one thread at a time and needs no lock, and a short task costs
 /// no change of threads: a commit is checked and submitted on the connection's own thread. A thread
 /// that meets many tasks of others hands the rest to `relief`.
-final class Serial implements Executor {
+public final class Serial implements Executor {
     private static final Logger LOGGER = LoggerFactory.getLogger(Serial.class);
     private static final int TASKS_PER_TURN = 32;
 
@@ -23,7 +23,7 @@ final class Serial implements Executor {
     /// Tasks that are queued or running. Whoever raises it from zero runs them.
     private final AtomicInteger waiting = new AtomicInteger();
 
-    Serial(Executor relief) {
+    public Serial(Executor relief) {
         this.relief = relief;
     }
 
@@ -39,7 +39,7 @@ final class Serial implements Executor {
         do {
             for (int i = 0; i < TASKS_PER_TURN; i++) {
                 // Added before it was counted, so it is there.
-                Tasks.runSafely(tasks.remove(), LOGGER, "group task failed");
+                Tasks.runSafely(tasks.remove(), LOGGER, "coordinator task failed");
                 if (waiting.decrementAndGet() == 0) {
                     return;
                 }

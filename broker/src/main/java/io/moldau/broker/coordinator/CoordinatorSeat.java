@@ -1,4 +1,4 @@
-package io.moldau.broker.group;
+package io.moldau.broker.coordinator;
 
 import io.moldau.metadata.ClusterImage;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public record CoordinatorSeat(int partition, int node, int epoch) {
         return in(Topic.TRANSACTION_STATE_TOPIC_NAME, transactionalId, image);
     }
 
-    private static Optional<CoordinatorSeat> in(String topicName, String id, ClusterImage image) {
+    static Optional<CoordinatorSeat> in(String topicName, String id, ClusterImage image) {
         var topic = image.topic(topicName);
         if (topic == null) {
             return Optional.empty();
