@@ -11,6 +11,7 @@ import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.Outcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -146,12 +147,20 @@ final class ConsumerCalls {
         var answer =
                 host.group.heartbeat(
                         beat, topics.get(), table.consumerSettings(groupId), table.nowMs());
+        // A save would be refused to a node that has been succeeded: without one it has to ask.
+        boolean givesAgain = gives(answer, beat) && host.group.isSaved(beat.memberId());
         var told =
-                GroupAnswer.sendsAway(answer.error())
+                GroupAnswer.sendsAway(answer.error()) || givesAgain
                         ? whenHeld(slot, answer)
                         : host.whenSaved(List.of(beat.memberId()), answer);
         follow(slot, host);
         return told;
+    }
+
+    /// Whether the member is to begin to read something, by what it says that it reads.
+    private static boolean gives(Answer answer, Heartbeat beat) {
+        var assigned = answer.assignment().orElse(Set.of());
+        return !beat.owned().orElse(assigned).containsAll(assigned);
     }
 
     /// A node that has been succeeded, and has not heard of it, does not know who has joined since.

@@ -148,6 +148,22 @@ class ConsumerGroupsTest {
         assertThatThrownBy(() -> done(reported)).hasCauseInstanceOf(NotCoordinatorException.class);
     }
 
+    /// Found by the simulation, seed 91138364: the successor had given them to another member.
+    @Test
+    void aCoordinatorThatHasNotHeardOfItsSuccessorGivesNobodyTheirPartitionsBack() {
+        // given
+        done(report(first, "anne", Heartbeat.JOINING));
+        store.hold();
+        var again = report(first, "anne", Heartbeat.JOINING); // The successor has put her out.
+
+        // when
+        store.fence(1);
+        store.release();
+
+        // then
+        assertThatThrownBy(() -> done(again)).hasCauseInstanceOf(NotCoordinatorException.class);
+    }
+
     @Test
     void whoWasPutOutNeitherCommitsNorFetches() {
         int epoch = done(report(first, "anne", Heartbeat.JOINING)).memberEpoch();

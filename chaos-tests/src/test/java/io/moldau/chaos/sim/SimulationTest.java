@@ -42,7 +42,8 @@ class SimulationTest {
     @ParameterizedTest
     @ValueSource(
             longs = {
-                50002266, 51000550, 60000006, 60003464, 60011654, 73036412, 83147613, 84043892
+                50002266, 51000550, 60000006, 60003464, 60011654, 73036412, 83147613, 84043892,
+                90696365, 91072201, 91138364, 91378725, 95022500
             })
     void keepsItsPromisesForSeedsThatFailedBefore(long seed) {
         var verdict =

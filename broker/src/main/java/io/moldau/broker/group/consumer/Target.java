@@ -129,7 +129,7 @@ final class Target {
                 members.all().stream()
                         .map(member -> new Subscriber(member.id, find(member).keySet(), of(member)))
                         .toList();
-        shares = assignor.assign(subscribers, partitionCounts(), racks());
+        shares = new HashMap<>(assignor.assign(subscribers, partitionCounts(), racks()));
         epoch++;
         isOutdated = false;
         assignedAtMs = nowMs;

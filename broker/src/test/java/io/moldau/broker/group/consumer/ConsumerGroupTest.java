@@ -208,6 +208,25 @@ class ConsumerGroupTest {
         assertThat(heir.epoch).isEqualTo(epoch);
     }
 
+    /// Found by the simulation, seed 90696365: it was told of an unknown error.
+    @Test
+    void aStaticMemberComesBackWhileTheSharesAreStillThoseOfAnEmptyGroup() {
+        // given
+        var rig = ConsumerRig.settled(4, "anne");
+        rig.clients.removeFirst().send(Heartbeat.LEAVING);
+        var late = new GenerationMember("gone", Optional.empty(), 1);
+        rig.group.classicHeartbeat(late, Topics.of(rig.store.image()), rig.settings, rig.nowMs);
+        rig.settings =
+                ConsumerGroupSettings.defaults(); // A second from one assignment to the next.
+        rig.staticClient("bert", "static").reports().leavesForAWhile();
+
+        // when
+        var answer = rig.staticClient("bert-2", "static").send(Heartbeat.JOINING);
+
+        // then
+        assertThat(answer.error()).isEqualTo(Errors.NONE);
+    }
+
     @Test
     void twoProcessesCannotBeOneStaticMember() {
         var rig = ConsumerRig.settled(4);

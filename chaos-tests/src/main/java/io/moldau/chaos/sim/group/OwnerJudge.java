@@ -44,15 +44,19 @@ final class OwnerJudge {
 
     /// Somebody begins to read what somebody else reads.
     void onSecondOwner(SimReader taker, SimReader other, PartitionId partition) {
-        if (isMember(taker.memberId()) && isMember(other.memberId()) && !isLeftBehind(other)) {
+        if (counts(taker) && counts(other)) {
             throw violation(
                     "%s takes %s, and %s reads it"
                             .formatted(taker.memberId(), partition, other.memberId()));
         }
     }
 
+    private boolean counts(SimReader member) {
+        return isMember(member.memberId()) && !isLeftBehind(member);
+    }
+
     /// A classic group does not put a static member out that has not joined its next generation in
-    /// time, and gives to others what it reads (KIP-345).
+    /// time, and gives to others what it reads or is about to be told (KIP-345).
     private boolean isLeftBehind(SimReader member) {
         return member instanceof SimVeteran
                 && member.instance().isPresent()
