@@ -297,6 +297,8 @@
                   <moldau.fuzz.minutes>60</moldau.fuzz.minutes>
                   <moldau.fuzz.corpus>${night.corpus}</moldau.fuzz.corpus>
                   <moldau.kill.rounds>50</moldau.kill.rounds>
+                  <moldau.streams.records>100000</moldau.streams.records>
+                  <moldau.spring.records>100000</moldau.spring.records>
                   <moldau.clean.kills>50</moldau.clean.kills>
                   <moldau.bootstrap.rounds>10</moldau.bootstrap.rounds>
                   <moldau.failover.rounds>20</moldau.failover.rounds>

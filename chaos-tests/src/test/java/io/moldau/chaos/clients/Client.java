@@ -187,7 +187,7 @@ sealed interface Client {
             List<String> settings,
             Map<String, String> environment)
             implements Client {
-        private static final String PYTHON = "/usr/bin/python3";
+        static final String PYTHON = "/usr/bin/python3";
 
         @Override
         public String label() {
@@ -275,7 +275,8 @@ sealed interface Client {
         return Acceptance.work().resolve("clients").resolve(member.replace(' ', '-') + ".err");
     }
 
-    private static Path extracted(String script) {
+    /// One of the scripts among the resources, as a file.
+    static Path extracted(String script) {
         try (InputStream in = Client.class.getResourceAsStream("/drivers/" + script)) {
             var file = Acceptance.work().resolve("drivers").resolve(script);
             Files.createDirectories(file.getParent());

@@ -1,20 +1,21 @@
 package io.moldau.chaos.clients;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.Acceptance;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.run.Topics;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Future;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -23,23 +24,31 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Kafka Streams with `exactly_once_v2` and a store, and a service with spring-kafka's
-/// transactions, while nodes are killed: the output is what a computation without faults comes to.
+/// Kafka Streams with `exactly_once_v2` and a store, services with the transactions of spring-kafka
+/// and of librdkafka, and a source of Kafka Connect, while nodes are killed: the output is what a
+/// computation without faults comes to.
 ///
-/// System properties: `moldau.streams.records` (20000), `moldau.spring.records` (2000),
+/// System properties: `moldau.streams.records` (20000), for all but `moldau.spring.records` (2000);
 /// `moldau.streams.kill.s` (4): between kills.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExactlyOnceIT {
-    private static final int COUNTED = Integer.getInteger("moldau.streams.records", 20_000);
+    private static final int RECORDS = Integer.getInteger("moldau.streams.records", 20_000);
 
-    /// Each in a transaction of its own, as is usual there.
-    private static final int FORWARDED = Integer.getInteger("moldau.spring.records", 2_000);
+    /// Up to so many, each record has a transaction of its own, as is usual there.
+    private static final int SPRING_TRANSACTIONS = 2_000;
+
+    private static final int SPRING_RECORDS =
+            Integer.getInteger("moldau.spring.records", SPRING_TRANSACTIONS);
+
+    /// The input comes at this pace, so that every kill meets a program at work.
+    private static final int RECORDS_PER_MS = 2;
 
     private static final Duration BETWEEN_KILLS =
             Duration.ofSeconds(Integer.getInteger("moldau.streams.kill.s", 4));
@@ -50,6 +59,11 @@ class ExactlyOnceIT {
 
     private final Random random = new Random(7);
     private ClusterProcess cluster;
+
+    /// Where a program gets its records from.
+    private interface Input {
+        void give(String key, String number) throws IOException;
+    }
 
     @BeforeAll
     void startCluster() {
@@ -66,88 +80,170 @@ class ExactlyOnceIT {
     @ParameterizedTest(name = "Kafka Streams {0}")
     @ValueSource(strings = {"4.4.0", "3.9.1"})
     void eachRecordIsCountedOnceThoughNodesAreKilled(String version) throws Exception {
-        judge("streams-" + version, CountingStream.class, "kafka-streams-" + version, COUNTED);
+        var name = "streams-" + version;
+        var store = Acceptance.emptied(Acceptance.work().resolve(name + "-store"));
+
+        var told =
+                pass(name, java(CountingStream.class, "kafka-" + name), RECORDS, store.toString());
+
+        assertNumbersFromOne(told, RECORDS);
     }
 
     @Test
     void aSpringServicePassesEachRecordOnOnceThoughNodesAreKilled() throws Exception {
-        judge("spring", ForwardingService.class, "spring-kafka", FORWARDED);
+        var together = Integer.toString(Math.ceilDiv(SPRING_RECORDS, SPRING_TRANSACTIONS));
+
+        var told =
+                pass(
+                        "spring",
+                        java(ForwardingService.class, "spring-kafka"),
+                        SPRING_RECORDS,
+                        together);
+
+        assertNumbersFromOne(told, SPRING_RECORDS);
     }
 
-    /// Whatever the program does, what it tells of each key is to be the numbers from 1 on.
-    private void judge(String name, Class<?> program, String jars, int records) throws Exception {
+    @Test
+    void librdkafkaPassesEachRecordOnOnceThoughNodesAreKilled() throws Exception {
+        Client.confluentPython().missing().ifPresent(Assumptions::abort);
+        var script = Client.extracted("forwarding_confluent_kafka_python.py");
+
+        var told = pass("librdkafka", List.of(Client.Python.PYTHON, script.toString()), RECORDS);
+
+        assertNumbersFromOne(told, RECORDS);
+    }
+
+    @Test
+    void connectSendsEachLineOfAFileOnceThoughNodesAreKilled() throws Exception {
         // given
-        var input = "in-" + name;
-        var output = "out-" + name;
-        var safe = Map.of("min.insync.replicas", "2");
-        for (var topic : List.of(input, output)) {
-            Topics.create(
-                    cluster.bootstrap(),
-                    new NewTopic(topic, PARTITIONS, (short) NODES).configs(safe));
-        }
-        var process = start(name, program, jars, input, output);
+        var output = topic("out-connect", 1); // Lines have no key that would keep their order.
+        var folder = folder("connect");
+        var file = Files.createFile(folder.resolve("lines.txt"));
+        var worker = new ConnectWorker();
+        var process = start(worker.commandLine(cluster.bootstrap(), folder), folder);
 
         // when
-        Map<String, List<Long>> told;
-        try {
-            var sent = send(input, records);
-            told = readWhileKilling(output, sent);
+        List<String> told;
+        try (var lines = Files.newOutputStream(file)) {
+            worker.follow(file, output);
+            Input input = (key, number) -> lines.write((key + " " + number + "\n").getBytes(UTF_8));
+            told = readWhileKilling(input, output, RECORDS);
         } finally {
             process.destroyForcibly();
         }
 
         // then
-        assertThat(told).hasSize(KEYS);
-        told.forEach((key, numbers) ->
-                assertThat(numbers)
-                        .as("told of " + key)
-                        .containsExactlyElementsOf(
-                                LongStream.rangeClosed(1, records / KEYS).boxed().toList()));
+        assertNumbersFromOne(told, RECORDS);
     }
 
-    private Process start(String name, Class<?> program, String jars, String input, String output)
+    /// Whatever the program does, what it tells of each key is to be the numbers from 1 on.
+    private static void assertNumbersFromOne(List<String> told, int records) {
+        assertThat(told.size()).as("records told").isEqualTo(records);
+        for (int i = 0; i < KEYS; i++) {
+            var key = "key" + i + " ";
+            assertThat(told.stream().filter(line -> line.startsWith(key)).toList())
+                    .isEqualTo(
+                            IntStream.rangeClosed(1, records / KEYS)
+                                    .mapToObj(n -> key + n)
+                                    .toList());
+        }
+    }
+
+    /// Sends records through a program that reads one topic and writes another.
+    ///
+    /// @param program is given the bootstrap address, the two topics, and `more`
+    private List<String> pass(String name, List<String> program, int records, String... more)
             throws IOException {
-        var folder = Acceptance.emptied(Acceptance.work().resolve(name));
-        Files.createDirectories(folder);
+        var input = topic("in-" + name, PARTITIONS);
+        var output = topic("out-" + name, PARTITIONS);
+        var line = new ArrayList<>(program);
+        line.addAll(List.of(cluster.bootstrap(), input, output));
+        line.addAll(List.of(more));
+        var process = start(line, folder(name));
+        var settings = Map.<String, Object>of("bootstrap.servers", cluster.bootstrap());
+        try (var producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            Input sending =
+                    (key, number) -> {
+                        var _ = producer.send(new ProducerRecord<>(input, key, number));
+                    };
+            return readWhileKilling(sending, output, records);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private String topic(String name, int partitions) {
+        var safe = Map.of("min.insync.replicas", "2");
+        Topics.create(
+                cluster.bootstrap(), new NewTopic(name, partitions, (short) NODES).configs(safe));
+        return name;
+    }
+
+    private static Path folder(String name) throws IOException {
+        return Files.createDirectories(Acceptance.emptied(Acceptance.work().resolve(name)));
+    }
+
+    private static List<String> java(Class<?> program, String jars) {
         var line = new ArrayList<>(Acceptance.java("256m"));
         line.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
         line.addAll(
                 List.of(
                         "-cp",
                         Acceptance.classPath(program, Acceptance.client(jars)),
-                        program.getName(),
-                        cluster.bootstrap(),
-                        input,
-                        output,
-                        folder.toString()));
+                        program.getName()));
+        return line;
+    }
+
+    private static Process start(List<String> line, Path folder) throws IOException {
         return new ProcessBuilder(line)
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("output.log").toFile())
                 .start();
     }
 
-    /// The records of each key are numbered from 1 on.
-    private List<Future<?>> send(String topic, int records) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers", cluster.bootstrap(), "acks", "all", "linger.ms", "50");
-        var sent = new ArrayList<Future<?>>();
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            for (int i = 0; i < records; i++) {
-                var number = Integer.toString(1 + i / KEYS);
-                sent.add(producer.send(new ProducerRecord<>(topic, "key" + i % KEYS, number)));
+    /// Gives the records of each key the numbers from 1 on. Once the first has come through, the
+    /// others follow and nodes are killed.
+    ///
+    /// @return what is committed to `output`, each as key, blank and number
+    private List<String> readWhileKilling(Input input, String output, int records)
+            throws IOException {
+        var told = new ArrayList<String>();
+        try (var consumer = committedOf(output)) {
+            input.give("key0", "1");
+            await("the program is at work")
+                    .pollInSameThread()
+                    .atMost(TIMEOUT)
+                    .until(() -> told.addAll(poll(consumer, 200)));
+            long begin = System.nanoTime();
+            long nextKill = begin + BETWEEN_KILLS.toNanos() / 8;
+            int kills = 0;
+            for (int given = 1; told.size() < records && since(begin).compareTo(TIMEOUT) < 0; ) {
+                for (;
+                        given < Math.min(records, since(begin).toMillis() * RECORDS_PER_MS);
+                        given++) {
+                    input.give("key" + given % KEYS, Integer.toString(1 + given / KEYS));
+                }
+                if (System.nanoTime() > nextKill) {
+                    killOne();
+                    kills++;
+                    nextKill = System.nanoTime() + BETWEEN_KILLS.toNanos();
+                }
+                told.addAll(poll(consumer, 100));
             }
+            told.addAll(poll(consumer, 1_000)); // What comes now is one too many.
+            System.out.printf(
+                    "%s: %s records in %s s, %s nodes killed%n",
+                    output, told.size(), since(begin).toSeconds(), kills);
         }
-        return sent;
+        return told;
     }
 
-    /// The committed numbers by key, in their order.
-    private Map<String, List<Long>> readWhileKilling(String topic, List<Future<?>> sent)
-            throws Exception {
-        for (var record : sent) {
-            record.get();
-        }
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+
+    private KafkaConsumer<String, String> committedOf(String topic) {
         var settings =
                 Map.<String, Object>of(
                         "bootstrap.servers",
@@ -156,36 +252,21 @@ class ExactlyOnceIT {
                         "read_committed",
                         "auto.offset.reset",
                         "earliest");
-        var told = new HashMap<String, List<Long>>();
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            var partitions = new ArrayList<TopicPartition>();
-            for (int i = 0; i < PARTITIONS; i++) {
-                partitions.add(new TopicPartition(topic, i));
-            }
-            consumer.assign(partitions);
-            consumer.seekToBeginning(partitions);
-            int read = 0;
-            long begin = System.nanoTime();
-            long nextKill = begin;
-            while (read < sent.size() && System.nanoTime() - begin < TIMEOUT.toNanos()) {
-                for (var record : consumer.poll(Duration.ofMillis(200))) {
-                    told.computeIfAbsent(record.key(), _ -> new ArrayList<>())
-                            .add(Long.valueOf(record.value()));
-                    read++;
-                }
-                if (System.nanoTime() > nextKill) {
-                    killOne();
-                    nextKill = System.nanoTime() + BETWEEN_KILLS.toNanos();
-                }
-            }
-            // What comes behind the last one would be one too many.
-            consumer.poll(Duration.ofSeconds(1))
-                    .forEach(record ->
-                            told.computeIfAbsent(record.key(), _ -> new ArrayList<>())
-                                    .add(Long.valueOf(record.value())));
+        var consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        consumer.assign(
+                consumer.partitionsFor(topic).stream()
+                        .map(info -> new TopicPartition(topic, info.partition()))
+                        .toList());
+        return consumer;
+    }
+
+    private static List<String> poll(KafkaConsumer<String, String> consumer, long ms) {
+        var lines = new ArrayList<String>();
+        for (var record : consumer.poll(Duration.ofMillis(ms))) {
+            lines.add(record.key() == null ? record.value() : record.key() + " " + record.value());
         }
-        return told;
+        return lines;
     }
 
     private void killOne() {

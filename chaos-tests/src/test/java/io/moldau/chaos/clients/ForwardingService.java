@@ -7,6 +7,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.listener.BatchMessageListener;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.listener.DefaultAfterRollbackProcessor;
@@ -21,9 +22,11 @@ final class ForwardingService {
 
     private ForwardingService() {}
 
-    /// @param arguments the bootstrap address, the topic to read, the one to write
+    /// @param arguments the bootstrap address, the topic to read, the one to write, and how many
+    ///   records a transaction has at most
     public static void main(String[] arguments) {
         var bootstrap = arguments[0];
+        int together = Integer.parseInt(arguments[3]);
         var producers =
                 new DefaultKafkaProducerFactory<>(
                         Map.of("bootstrap.servers", bootstrap),
@@ -35,9 +38,10 @@ final class ForwardingService {
         var properties = new ContainerProperties(arguments[1]);
         properties.setGroupId("forwarding-" + arguments[1]);
         properties.setKafkaAwareTransactionManager(new KafkaTransactionManager<>(producers));
-        properties.setMessageListener(
-                (MessageListener<String, String>)
-                        record -> forward(record, template, arguments[2]));
+        MessageListener<String, String> one = record -> forward(record, template, arguments[2]);
+        BatchMessageListener<String, String> all = records -> records.forEach(one::onMessage);
+        properties.setMessageListener(together == 1 ? one : all);
+        properties.getKafkaConsumerProperties().setProperty("max.poll.records", arguments[3]);
 
         var container = new ConcurrentMessageListenerContainer<>(consumers(bootstrap), properties);
         container.setConcurrency(THREADS);

@@ -1,0 +1,76 @@
+package io.moldau.chaos.clients;
+
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.chaos.run.Acceptance;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Kafka Connect as one worker, whose sources write exactly once.
+final class ConnectWorker {
+    private static final int CREATED = 201;
+
+    private final String address = "http://127.0.0.1:" + Acceptance.freePort();
+
+    /// What starts it.
+    ///
+    /// @param folder gets its settings
+    List<String> commandLine(String bootstrap, Path folder) throws IOException {
+        var settings =
+                """
+                bootstrap.servers=%s
+                listeners=%s
+                group.id=connect
+                exactly.once.source.support=enabled
+                key.converter=org.apache.kafka.connect.storage.StringConverter
+                value.converter=org.apache.kafka.connect.storage.StringConverter
+                config.storage.topic=connect-configs
+                offset.storage.topic=connect-offsets
+                status.storage.topic=connect-status
+                plugin.discovery=service_load
+                """
+                        .formatted(bootstrap, address);
+        var line = new ArrayList<>(Acceptance.java("256m"));
+        line.addAll(
+                List.of(
+                        "-cp",
+                        Acceptance.client("kafka-connect-4.3.1") + "/*",
+                        "org.apache.kafka.connect.cli.ConnectDistributed",
+                        Files.writeString(folder.resolve("worker.properties"), settings)
+                                .toString()));
+        return line;
+    }
+
+    /// Has it send the lines of a file, those that are yet to come too. Waits until it listens.
+    ///
+    /// No batch is ever full: after one that is, the source keeps lines back until the file grows.
+    void follow(Path file, String topic) {
+        var connector =
+                """
+                {"connector.class": "FileStreamSource", "exactly.once.support": "required",
+                 "batch.size": "1000000", "file": "%s", "topic": "%s"}
+                """
+                        .formatted(file, topic);
+        var request =
+                HttpRequest.newBuilder(URI.create(address + "/connectors/lines/config"))
+                        .header("Content-Type", "application/json")
+                        .PUT(BodyPublishers.ofString(connector))
+                        .build();
+        try (var http = HttpClient.newHttpClient()) {
+            await("the worker takes a connector")
+                    .atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions()
+                    .until(() ->
+                            http.send(request, BodyHandlers.discarding()).statusCode() <= CREATED);
+        }
+    }
+}
