@@ -20,8 +20,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -209,7 +207,7 @@ class ExactlyOnceIT {
     private List<String> readWhileKilling(Input input, String output, int records)
             throws IOException {
         var told = new ArrayList<String>();
-        try (var consumer = committedOf(output)) {
+        try (var consumer = KeyedTopic.consumerOf(cluster.bootstrap(), output, "read_committed")) {
             input.give("key0", "1");
             await("the program is at work")
                     .pollInSameThread()
@@ -241,24 +239,6 @@ class ExactlyOnceIT {
 
     private static Duration since(long nanos) {
         return Duration.ofNanos(System.nanoTime() - nanos);
-    }
-
-    private KafkaConsumer<String, String> committedOf(String topic) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "isolation.level",
-                        "read_committed",
-                        "auto.offset.reset",
-                        "earliest");
-        var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
-        consumer.assign(
-                consumer.partitionsFor(topic).stream()
-                        .map(info -> new TopicPartition(topic, info.partition()))
-                        .toList());
-        return consumer;
     }
 
     private static List<String> poll(KafkaConsumer<String, String> consumer, long ms) {

@@ -41,7 +41,9 @@ final class ForwardingService {
         MessageListener<String, String> one = record -> forward(record, template, arguments[2]);
         BatchMessageListener<String, String> all = records -> records.forEach(one::onMessage);
         properties.setMessageListener(together == 1 ? one : all);
-        properties.getKafkaConsumerProperties().setProperty("max.poll.records", arguments[3]);
+        if (together > 1) {
+            properties.getKafkaConsumerProperties().setProperty("max.poll.records", arguments[3]);
+        }
 
         var container = new ConcurrentMessageListenerContainer<>(consumers(bootstrap), properties);
         container.setConcurrency(THREADS);

@@ -37,8 +37,9 @@ final class KeyedTopic {
         return read(bootstrap, topic, "read_committed", count);
     }
 
-    private static List<ConsumerRecord<String, String>> read(
-            String bootstrap, String topic, String isolation, int count) {
+    /// Reads all partitions of any topic from their beginnings.
+    static KafkaConsumer<String, String> consumerOf(
+            String bootstrap, String topic, String isolation) {
         var settings =
                 Map.<String, Object>of(
                         "bootstrap.servers",
@@ -47,17 +48,22 @@ final class KeyedTopic {
                         "earliest",
                         "isolation.level",
                         isolation);
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            var partitions =
-                    consumer.partitionsFor(topic).stream()
-                            .map(info -> new TopicPartition(topic, info.partition()))
-                            .toList();
-            consumer.assign(partitions);
+        var consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        consumer.assign(
+                consumer.partitionsFor(topic).stream()
+                        .map(info -> new TopicPartition(topic, info.partition()))
+                        .toList());
+        return consumer;
+    }
+
+    private static List<ConsumerRecord<String, String>> read(
+            String bootstrap, String topic, String isolation, int count) {
+        try (var consumer = consumerOf(bootstrap, topic, isolation)) {
             long expected =
                     count >= 0
                             ? count
-                            : consumer.endOffsets(partitions).values().stream()
+                            : consumer.endOffsets(consumer.assignment()).values().stream()
                                     .mapToLong(Long::longValue)
                                     .sum();
             var records = new ArrayList<ConsumerRecord<String, String>>();
