@@ -37,6 +37,8 @@
     <junit.version>5.14.4</junit.version>
     <errorprone.version>2.50.0</errorprone.version>
     <it.reruns>1</it.reruns>
+    <!-- The long tests' processes live for seconds, and the optimizing compiler would take a third of them. A night has it. -->
+    <it.jit>-XX:TieredStopAtLevel=1</it.jit>
     <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xshare:auto</test.jvm>
   </properties>
 
@@ -114,6 +116,8 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NotJavadoc:OFF -Xep:MissingSummary:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AssignmentExpression:OFF -Xep:DefaultLocale:ERROR</arg>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -148,7 +152,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm} -Xmx1g</argLine>
+            <argLine>${test.jvm} ${it.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g</argLine>
+            <environmentVariables><MOLDAU_JVM_OPTS>${it.jit}</MOLDAU_JVM_OPTS></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <!-- Real processes on a shared machine: what passes at the second try does not stop the build, and its summary
                  names it among the flakes, for someone to find out why. -->
@@ -259,6 +264,7 @@
       <id>night</id>
       <properties>
         <it.reruns>0</it.reruns>
+        <it.jit>-XX:TieredStopAtLevel=4</it.jit>
         <maven.build.timestamp.format>yyyyMMddHHmm</maven.build.timestamp.format>
         <night.seed>${maven.build.timestamp}</night.seed>
         <!-- Inputs that reached something new are kept here and built upon the next night. -->
