@@ -22,9 +22,11 @@ import org.apache.kafka.common.Uuid;
 /// members; `readers` (3) that stay; `partitions` (24); `rounds` (10) of one that joins, one that
 /// leaves and one that dies; `between.ms` (2000), from one change to the next; `rate.ms` (5), from
 /// one record of a partition to its next; `poll.ms` (100), how long a poll waits; `warm.rounds`
-/// (3), which come before and do not count.
+/// (3), which come before and do not count; `changes` (true), where false lets the same time pass
+/// with nobody coming or going, and so shows what client and machine cause by themselves.
 public final class GroupPauses {
     private static final int TOLD = 5;
+    private static final int CHANGES_IN_A_ROUND = 4;
     private static final String GROUP = "pauses";
 
     private final Options options;
@@ -105,6 +107,11 @@ public final class GroupPauses {
 
     /// One joins, one dies, one leaves.
     private void playRound() throws InterruptedException {
+        if (options.text("changes", "true").equals("false")) {
+            changed("nothing");
+            Thread.sleep(CHANGES_IN_A_ROUND * betweenMs);
+            return;
+        }
         changed("one joins");
         var guest = reader("guest");
         Thread.sleep(betweenMs);
