@@ -4,6 +4,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Where it runs.** Every node applies every command, so every node answers from its own memory;
 /// the voters among them make the log, and one voter leads. A command may be brought to any node.
-public final class MetadataQuorum implements AutoCloseable {
+public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final QuorumConfig config;
     private final QuorumDirectory directory;
     private final PublishedState board = new PublishedState();
@@ -140,6 +141,7 @@ public final class MetadataQuorum implements AutoCloseable {
     /// When it completes the command is durable, and its effect is visible in [#image()] and
     /// [#offsets()] of this node. It fails with [QuorumUnavailableException] when nobody has
     /// decided it for 10 s.
+    @Override
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
         return submitter.submit(command);
     }
@@ -152,11 +154,26 @@ public final class MetadataQuorum implements AutoCloseable {
         return submitter.barrier().thenApply(_ -> appliedIndex());
     }
 
+    /// A [#readBarrier()], but for a node without others: that has decided all there is.
+    @Override
+    public CompletableFuture<?> barrier() {
+        return image().nodes().size() <= 1
+                ? CompletableFuture.completedFuture(null)
+                : readBarrier();
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return leaderId().isPresent();
+    }
+
     /// The newest image. Never `null`, and never without a cluster id.
+    @Override
     public ClusterImage image() {
         return board.image();
     }
 
+    @Override
     public CommittedOffsets offsets() {
         return board.offsets();
     }

@@ -1,9 +1,9 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.PartitionId;
 import java.util.List;
 import java.util.Set;

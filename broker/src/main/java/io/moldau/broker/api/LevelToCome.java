@@ -2,8 +2,8 @@ package io.moldau.broker.api;
 
 import io.moldau.metadata.FeatureDecisions;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
-import io.moldau.quorum.MetadataQuorum;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -15,22 +15,22 @@ final class LevelToCome {
 
     private LevelToCome() {}
 
-    static CompletableFuture<Outcome> submit(MetadataQuorum quorum, MetadataCommand command) {
-        return submit(quorum, command, LOOKS);
+    static CompletableFuture<Outcome> submit(MetadataStore store, MetadataCommand command) {
+        return submit(store, command, LOOKS);
     }
 
     private static CompletableFuture<Outcome> submit(
-            MetadataQuorum quorum, MetadataCommand command, int looksLeft) {
-        var image = quorum.image();
+            MetadataStore store, MetadataCommand command, int looksLeft) {
+        var image = store.image();
         var tooEarly = FeatureDecisions.tooEarly(command, image);
         if (tooEarly == null) {
-            return quorum.submit(command);
+            return store.submit(command);
         }
         if (looksLeft == 0 || !image.isNew()) {
             return CompletableFuture.completedFuture(tooEarly);
         }
         return new CompletableFuture<Void>()
                 .completeOnTimeout(null, LOOK_EVERY_MS, TimeUnit.MILLISECONDS)
-                .thenCompose(_ -> submit(quorum, command, looksLeft - 1));
+                .thenCompose(_ -> submit(store, command, looksLeft - 1));
     }
 }

@@ -2,43 +2,54 @@ package io.moldau.broker.api;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TopicPlacement;
-import io.moldau.quorum.MetadataQuorum;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The cluster's metadata, as far as handlers read and change it.
-public interface MetadataAccess {
-    ClusterImage image();
+/// What handlers make of the [MetadataStore]: a client is told an error that it knows, and hears of
+/// a change when every node serves it.
+public final class MetadataAccess {
+    private final MetadataStore store;
+    private final Visibility visibility;
+
+    public MetadataAccess(MetadataStore store, Visibility visibility) {
+        this.store = store;
+        this.visibility = visibility;
+    }
+
+    public ClusterImage image() {
+        return store.image();
+    }
 
     /// Completes once the command is durable and [#image()] shows what it did. Never fails: what
     /// nobody has decided in time is refused with an error that clients retry, so that one part of
     /// a request does not spoil the others.
-    CompletableFuture<Outcome> submit(MetadataCommand command);
-
-    /// Whether somebody leads the quorum, as far as this node knows. Where nobody does, nothing is
-    /// decided for now.
-    default boolean hasLeader() {
-        return true;
+    public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        return LevelToCome.submit(store, command).exceptionally(MetadataAccess::undecided);
     }
 
-    /// Completes once [#image()] is as new as anything that was acknowledged to anyone before the
-    /// call; fails where that cannot be learned. By default there are no other nodes.
-    default CompletableFuture<?> barrier() {
-        return CompletableFuture.completedFuture(null);
+    /// See [MetadataStore#hasLeader()].
+    boolean hasLeader() {
+        return store.hasLeader();
     }
 
-    /// How far the other nodes have come; by default there are none.
-    default Visibility visibility() {
-        return Visibility.ofOneNode();
+    /// See [MetadataStore#barrier()].
+    CompletableFuture<?> barrier() {
+        return store.barrier();
+    }
+
+    /// How far the other nodes have come.
+    Visibility visibility() {
+        return visibility;
     }
 
     /// Like [#submit], but an accepted command is answered only when every live node serves what it
     /// did: a client that hears of a topic may produce to it through any of them. Bounded, since a
     /// node that does not follow must not keep the others' clients waiting.
-    default CompletableFuture<Outcome> submitForAll(MetadataCommand command) {
+    public CompletableFuture<Outcome> submitForAll(MetadataCommand command) {
         return submitPlaced(command)
                 .thenCompose(outcome ->
                         outcome instanceof Outcome.Refused
@@ -66,35 +77,5 @@ public interface MetadataAccess {
     static Outcome undecided(Throwable failure) {
         var known = Failure.of(ApiKeys.CREATE_TOPICS, failure);
         return new Outcome.Refused(known.error(), known.message());
-    }
-
-    /// The metadata quorum.
-    static MetadataAccess of(MetadataQuorum quorum, Visibility visibility) {
-        return new MetadataAccess() {
-            @Override
-            public ClusterImage image() {
-                return quorum.image();
-            }
-
-            @Override
-            public CompletableFuture<Outcome> submit(MetadataCommand command) {
-                return LevelToCome.submit(quorum, command).exceptionally(MetadataAccess::undecided);
-            }
-
-            @Override
-            public boolean hasLeader() {
-                return quorum.leaderId().isPresent();
-            }
-
-            @Override
-            public CompletableFuture<?> barrier() {
-                return quorum.readBarrier();
-            }
-
-            @Override
-            public Visibility visibility() {
-                return visibility;
-            }
-        };
     }
 }

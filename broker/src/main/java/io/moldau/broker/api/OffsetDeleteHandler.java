@@ -1,8 +1,8 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.MetadataStore;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

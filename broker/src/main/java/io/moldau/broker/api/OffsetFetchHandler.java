@@ -1,7 +1,7 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitInTransaction;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.console.NodeView;
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.disk.DiskWatch;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupSettings;
@@ -120,7 +119,7 @@ public final class BrokerNode implements AutoCloseable {
         var groups = startGroups(settings, coordinators);
         var transactions =
                 new TransactionCoordinator(
-                        MetadataStore.of(quorum),
+                        quorum,
                         partitions,
                         () -> TransactionLimits.read(settings.current()::getLong),
                         coordinators.all().getFirst(),
@@ -318,10 +317,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private GroupCoordinator startGroups(ConfigService settings, Shards shards) {
         var now = groupSettings(settings.current());
-        var groups =
-                opened(
-                        new GroupCoordinator(
-                                nodeId(), shards, MetadataStore.of(quorum), now, clock));
+        var groups = opened(new GroupCoordinator(nodeId(), shards, quorum, now, clock));
         settings.onBrokerConfigChanged(changed -> groups.obey(groupSettings(changed)));
         groups.obey(groupSettings(settings.current())); // Changed meanwhile, perhaps.
         quorum.onPublished(groups);

@@ -112,6 +112,7 @@ final class ClusterDuties implements AutoCloseable {
         replication =
                 Replication.start(
                         partitions,
+                        quorum,
                         new Access(link.get()),
                         ReplicationSettings.DEFAULT.withLagTimeMaxMs(
                                 config.getLong("replica.lag.time.max.ms")));
@@ -132,11 +133,6 @@ final class ClusterDuties implements AutoCloseable {
         @Override
         public Channel channelTo(PeerAddress node) {
             return peers.channels().to(node);
-        }
-
-        @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
-            return quorum.submit(command);
         }
 
         @Override

@@ -1,10 +1,10 @@
 package io.moldau.broker.group;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,6 +1,5 @@
 package io.moldau.broker.group;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.coordinator.Seats;
 import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
@@ -14,6 +13,7 @@ import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;

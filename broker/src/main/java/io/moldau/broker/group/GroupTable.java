@@ -1,6 +1,5 @@
 package io.moldau.broker.group;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.coordinator.Seats;
 import io.moldau.broker.coordinator.Serial;
 import io.moldau.broker.group.consumer.ConsumerGroup;
@@ -12,6 +11,7 @@ import io.moldau.broker.shard.Timer;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.moldau.broker.group;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.coordinator.Seats;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -15,6 +15,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.ChangeIsr;
 import io.moldau.metadata.MetadataCommand.GiveUpReplica;
 import io.moldau.metadata.MetadataMachine;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.peer.PeerAddress;
@@ -30,6 +31,7 @@ public final class Replication implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Replication.class);
 
     private final Partitions partitions;
+    private final MetadataStore metadata;
     private final ClusterAccess cluster;
     private final ReplicationSettings settings;
     private final ReplicationQuotas quotas;
@@ -40,8 +42,12 @@ public final class Replication implements AutoCloseable {
     private volatile boolean closed;
 
     private Replication(
-            Partitions partitions, ClusterAccess cluster, ReplicationSettings settings) {
+            Partitions partitions,
+            MetadataStore metadata,
+            ClusterAccess cluster,
+            ReplicationSettings settings) {
         this.partitions = partitions;
+        this.metadata = metadata;
         this.cluster = cluster;
         this.settings = settings;
         this.quotas = partitions.quotas();
@@ -62,8 +68,11 @@ public final class Replication implements AutoCloseable {
 
     /// @param partitions started with an image that names the cluster
     public static Replication start(
-            Partitions partitions, ClusterAccess cluster, ReplicationSettings settings) {
-        var started = new Replication(partitions, cluster, settings);
+            Partitions partitions,
+            MetadataStore metadata,
+            ClusterAccess cluster,
+            ReplicationSettings settings) {
+        var started = new Replication(partitions, metadata, cluster, settings);
         cluster.serve(started.sending.service());
         partitions.meet(started.new Others());
         for (var shard : partitions.shards().all()) {
@@ -106,7 +115,7 @@ public final class Replication implements AutoCloseable {
 
         @Override
         public CompletableFuture<Outcome> changeIsr(ChangeIsr command) {
-            return cluster.submit(command);
+            return metadata.submit(command);
         }
 
         @Override
@@ -131,7 +140,7 @@ public final class Replication implements AutoCloseable {
                     .addKeyValue("leaderEpoch", now.leaderEpoch())
                     .log("replica given up");
             var _ =
-                    cluster.submit(command)
+                    metadata.submit(command)
                             .exceptionally(failure -> {
                                 LOGGER.atInfo().setCause(failure).log("replica not given up yet");
                                 return null;

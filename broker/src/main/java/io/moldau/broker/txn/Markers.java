@@ -1,6 +1,5 @@
 package io.moldau.broker.txn;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.partition.Lookup;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Partitions;
@@ -10,6 +9,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.MetadataCommand.Marker;
 import io.moldau.metadata.MetadataCommand.NoteMarkers;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TransactionImage.Step;
 import io.moldau.metadata.TransactionsImage;

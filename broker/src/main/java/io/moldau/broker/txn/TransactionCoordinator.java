@@ -1,6 +1,5 @@
 package io.moldau.broker.txn;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.coordinator.Seats;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.shard.Shard;
@@ -12,6 +11,7 @@ import io.moldau.metadata.MetadataCommand.BeginProducer;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.ForgetProducers;
 import io.moldau.metadata.MetadataCommand.JoinTransaction;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;

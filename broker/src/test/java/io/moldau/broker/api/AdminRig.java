@@ -7,8 +7,8 @@ import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.Sources;
 import io.moldau.broker.group.MemoryGroupStore;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.Outcome;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.NodeImage;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -16,8 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -38,44 +36,23 @@ final class AdminRig {
     /// How far the other nodes have come.
     Visibility visibility = Visibility.ofOneNode();
 
-    /// Whether the quorum has a majority.
-    boolean hasLeader = true;
-
-    final MetadataAccess metadata = metadata(store, () -> visibility, () -> hasLeader);
+    final MetadataAccess metadata = new MetadataAccess(store, new AsSet());
 
     /// The metadata of `store`, as handlers read and change it.
-    static MetadataAccess metadata(MemoryGroupStore store) {
-        return metadata(store, Visibility::ofOneNode, () -> true);
+    static MetadataAccess metadata(MetadataStore store) {
+        return new MetadataAccess(store, Visibility.ofOneNode());
     }
 
-    private static MetadataAccess metadata(
-            MemoryGroupStore store, Supplier<Visibility> visibility, BooleanSupplier leader) {
-        return new MetadataAccess() {
-            @Override
-            public ClusterImage image() {
-                return store.image();
-            }
+    private final class AsSet implements Visibility {
+        @Override
+        public CompletableFuture<Boolean> await(long index, long timeoutMs) {
+            return visibility.await(index, timeoutMs);
+        }
 
-            @Override
-            public CompletableFuture<Outcome> submit(MetadataCommand command) {
-                return store.submit(command);
-            }
-
-            @Override
-            public boolean hasLeader() {
-                return leader.getAsBoolean();
-            }
-
-            @Override
-            public CompletableFuture<?> barrier() {
-                return store.barrier();
-            }
-
-            @Override
-            public Visibility visibility() {
-                return visibility.get();
-            }
-        };
+        @Override
+        public boolean hasLost(NodeImage node) {
+            return visibility.hasLost(node);
+        }
     }
 
     static CoordinatorTopic offsetsTopic(MetadataAccess metadata, int replicationFactor) {

@@ -5,7 +5,10 @@ import io.moldau.broker.fetch.NearestReplica;
 import io.moldau.broker.partition.PartitionsFixture;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataState;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -25,7 +28,7 @@ final class FetchHandlers {
     static FetchHandler over(PartitionsFixture fixture, Supplier<CompletableFuture<?>> barrier) {
         return new FetchHandler(
                 fixture.partitions(),
-                new Behind(fixture, barrier),
+                new MetadataAccess(new Behind(fixture, barrier), Visibility.ofOneNode()),
                 new FetchSessions(SESSIONS_MAX, Clock.system()),
                 NodeAddresses.advertisedTo(PartitionsFixture.NODE),
                 RESPONSE_BYTES_MAX,
@@ -34,7 +37,12 @@ final class FetchHandlers {
     }
 
     private record Behind(PartitionsFixture fixture, Supplier<CompletableFuture<?>> waiting)
-            implements MetadataAccess {
+            implements MetadataStore {
+        @Override
+        public CommittedOffsets offsets() {
+            return new MetadataState().offsets();
+        }
+
         @Override
         public ClusterImage image() {
             return fixture.partitions().image();

@@ -123,7 +123,7 @@ class GroupHandlersTest {
     void aNewGroupIsToldToComeAgainWhileTheQuorumHasNoMajority() {
         // given
         var rig = new AdminRig();
-        rig.hasLeader = false;
+        rig.store.loseMajority();
         var topics = CoordinatorTopic.ofGroups(rig.metadata, rig::config);
         var handler = new FindCoordinatorHandler(rig.metadata, topics, topics, rig.addresses);
 

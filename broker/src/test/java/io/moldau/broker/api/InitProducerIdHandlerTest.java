@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.txn.TransactionRig;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,7 +111,17 @@ class InitProducerIdHandlerTest {
     void aRefusedBlockIsARetriableError() {
         // given
         var refusing =
-                new MetadataAccess() {
+                new MetadataStore() {
+                    @Override
+                    public CommittedOffsets offsets() {
+                        return rig.store.offsets();
+                    }
+
+                    @Override
+                    public CompletableFuture<?> barrier() {
+                        return rig.store.barrier();
+                    }
+
                     @Override
                     public ClusterImage image() {
                         return rig.store.image();
@@ -123,7 +135,7 @@ class InitProducerIdHandlerTest {
                 };
 
         // when
-        var answer = new ProducerIds(TransactionRig.NODE, refusing).next();
+        var answer = new ProducerIds(TransactionRig.NODE, AdminRig.metadata(refusing)).next();
 
         // then
         assertThatThrownBy(answer::join)

@@ -93,7 +93,7 @@ class MetadataHandlerTest {
         var rig = new AdminRig();
         rig.store.withTopic("a", 1);
         rig.store.hold();
-        rig.hasLeader = false;
+        rig.store.loseMajority();
 
         // when
         var answer = start(rig.metadataHandler(), LATEST, ask("a", "new"));

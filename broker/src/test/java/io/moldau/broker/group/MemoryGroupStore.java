@@ -1,6 +1,5 @@
 package io.moldau.broker.group;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImageListener;
@@ -12,6 +11,7 @@ import io.moldau.metadata.MetadataCommand.IsrMember;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataState;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.Outcome;
@@ -38,6 +38,7 @@ public final class MemoryGroupStore implements MetadataStore {
     private final List<ImageListener> listeners = new CopyOnWriteArrayList<>();
     private final List<CompletableFuture<Outcome>> underWay = new ArrayList<>();
     private boolean holding;
+    private boolean hasLeader = true;
 
     /// A cluster of node 1, which listens on `PLAINTEXT` at `broker:9092`.
     public MemoryGroupStore() {
@@ -129,6 +130,15 @@ public final class MemoryGroupStore implements MetadataStore {
 
     private IsrMember member(int id) {
         return new IsrMember(id, image().node(id).nodeEpoch());
+    }
+
+    public void loseMajority() {
+        hasLeader = false;
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return hasLeader;
     }
 
     public void onPublished(ImageListener listener) {

@@ -20,9 +20,12 @@ import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataMachine;
+import io.moldau.metadata.MetadataState;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.Outcome;
@@ -122,7 +125,7 @@ final class ReplicationRig implements AutoCloseable {
     }
 
     /// One process: from its start to its stop.
-    final class Node implements ClusterAccess, AutoCloseable {
+    final class Node implements MetadataStore, ClusterAccess, AutoCloseable {
         private final int id;
         private final Uuid incarnation = Uuid.randomUuid();
         private final Shards shards;
@@ -164,7 +167,7 @@ final class ReplicationRig implements AutoCloseable {
                 partitions.bound(quotas);
                 partitions.recoverWith(2);
                 partitions.start(image);
-                replication = Replication.start(partitions, this, settings);
+                replication = Replication.start(partitions, this, this, settings);
                 nodes.put(id, this);
             }
             register();
@@ -183,6 +186,21 @@ final class ReplicationRig implements AutoCloseable {
         @Override
         public CompletableFuture<Outcome> submit(MetadataCommand command) {
             return decideLater(command);
+        }
+
+        @Override
+        public CommittedOffsets offsets() {
+            return new MetadataState().offsets();
+        }
+
+        @Override
+        public ClusterImage image() {
+            return ReplicationRig.this.image();
+        }
+
+        @Override
+        public CompletableFuture<?> barrier() {
+            return CompletableFuture.completedFuture(null);
         }
 
         @Override

@@ -1,9 +1,9 @@
 package io.moldau.chaos.sim;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 

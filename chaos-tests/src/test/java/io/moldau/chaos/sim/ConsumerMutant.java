@@ -1,7 +1,6 @@
 package io.moldau.chaos.sim;
 
 import com.google.errorprone.annotations.Immutable;
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.consumer.Heartbeat;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.metadata.ClusterImage;
@@ -11,6 +10,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataMachine;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.HashSet;
 import java.util.List;

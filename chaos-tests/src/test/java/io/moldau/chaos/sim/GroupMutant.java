@@ -1,7 +1,6 @@
 package io.moldau.chaos.sim;
 
 import com.google.errorprone.annotations.Immutable;
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -12,6 +11,7 @@ import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.MetadataMachine;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.Outcome;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.moldau.chaos.sim;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

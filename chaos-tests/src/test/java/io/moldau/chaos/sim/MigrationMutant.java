@@ -1,13 +1,13 @@
 package io.moldau.chaos.sim;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupEvent.Join;
 import io.moldau.broker.group.GroupEvent.Protocol;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.metadata.ConsumerGroupImage.Member;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.List;
 import java.util.Set;

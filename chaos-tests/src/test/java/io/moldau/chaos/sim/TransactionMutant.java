@@ -1,7 +1,6 @@
 package io.moldau.chaos.sim;
 
 import com.google.errorprone.annotations.Immutable;
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.metadata.MetadataCommand;
@@ -11,6 +10,7 @@ import io.moldau.metadata.MetadataCommand.CommitInTransaction;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.Marker;
 import io.moldau.metadata.MetadataCommand.NoteMarkers;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;

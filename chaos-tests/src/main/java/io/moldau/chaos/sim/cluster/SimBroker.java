@@ -5,7 +5,6 @@ import io.grpc.ServerServiceDefinition;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.Sources;
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.Watermarks;
 import io.moldau.broker.partition.AppendJob;
@@ -31,6 +30,7 @@ import io.moldau.log.segment.LogDamage;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.peer.PeerAddress;
 import java.io.UncheckedIOException;
@@ -96,7 +96,7 @@ public final class SimBroker implements ClusterAccess {
         settings.onTopicConfigChanged(partitions::reconfigure);
         settings.onBrokerConfigChanged(_ -> partitions.reconfigureAll());
         partitions.start(image);
-        endpoint = new SimEndpoint(partitions, clock, this::after, this::newest, world.rules());
+        endpoint = new SimEndpoint(partitions, clock, this::after, new Metadata(), world.rules());
         transactions =
                 new SimTransactions(
                         partitions,
@@ -108,7 +108,7 @@ public final class SimBroker implements ClusterAccess {
         drive();
     }
 
-    /// As coordinators reach it.
+    /// As this life of the node reaches it.
     private final class Metadata implements MetadataStore {
         @Override
         public ClusterImage image() {
@@ -210,7 +210,8 @@ public final class SimBroker implements ClusterAccess {
     /// The node is known to the cluster, as what it came back as.
     void replicate() {
         if (replication == null) {
-            replication = Replication.start(partitions, this, world.mix().settings());
+            replication =
+                    Replication.start(partitions, new Metadata(), this, world.mix().settings());
             drive();
         }
     }
@@ -240,8 +241,7 @@ public final class SimBroker implements ClusterAccess {
         return new SimWire(around.calls(), node, around.peers().apply(peer));
     }
 
-    @Override
-    public CompletableFuture<Outcome> submit(MetadataCommand command) {
+    private CompletableFuture<Outcome> submit(MetadataCommand command) {
         var decided = new CompletableFuture<Outcome>();
         around.metadata()
                 .submit(

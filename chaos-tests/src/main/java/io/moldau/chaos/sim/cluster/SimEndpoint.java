@@ -9,22 +9,19 @@ import io.moldau.broker.api.ReadableTopics;
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.Visibility;
 import io.moldau.broker.fetch.FetchSessions;
 import io.moldau.broker.fetch.NearestReplica;
 import io.moldau.broker.partition.FetchJob;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.chaos.sim.world.Rules;
 import io.moldau.env.Clock;
-import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.Outcome;
+import io.moldau.metadata.MetadataStore;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -47,17 +44,16 @@ public final class SimEndpoint {
     private final Connection connection;
 
     /// @param alarm in the node's own time
-    /// @param barrier see [MetadataAccess#barrier]
     SimEndpoint(
             Partitions partitions,
             Clock clock,
             FetchJob.Alarm alarm,
-            Supplier<CompletableFuture<?>> barrier,
+            MetadataStore metadata,
             Rules rules) {
         var production =
                 new FetchHandler(
                         partitions,
-                        new Known(partitions, barrier),
+                        new MetadataAccess(metadata, Visibility.ofOneNode()),
                         new FetchSessions(SESSIONS_MAX, clock),
                         NodeAddresses.advertisedTo(partitions.nodeId()),
                         ANSWER_BYTES_MAX,
@@ -109,25 +105,6 @@ public final class SimEndpoint {
             }
         }
         return answer;
-    }
-
-    /// Who reads changes nothing.
-    private record Known(Partitions partitions, Supplier<CompletableFuture<?>> newest)
-            implements MetadataAccess {
-        @Override
-        public ClusterImage image() {
-            return partitions.image();
-        }
-
-        @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
-            throw new UnsupportedOperationException("a reader changes nothing: " + command);
-        }
-
-        @Override
-        public CompletableFuture<?> barrier() {
-            return newest.get();
-        }
     }
 
     /// It never ends: who has given up an answer passes over it.

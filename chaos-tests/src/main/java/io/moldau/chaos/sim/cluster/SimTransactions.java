@@ -1,6 +1,5 @@
 package io.moldau.chaos.sim.cluster;
 
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.Lookup;
 import io.moldau.broker.partition.Partitions;
@@ -17,6 +16,7 @@ import io.moldau.metadata.MetadataCommand.CommitInTransaction;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;

@@ -1,7 +1,6 @@
 package io.moldau.chaos.sim.group;
 
 import io.moldau.broker.coordinator.CoordinatorSeat;
-import io.moldau.broker.coordinator.MetadataStore;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupSettings;
 import io.moldau.broker.shard.Shards;
@@ -13,6 +12,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataState;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.HashMap;
 import java.util.List;
