@@ -386,8 +386,19 @@ public final class BrokerNode implements AutoCloseable {
     @Override
     public void close() {
         if (duties != null) {
-            duties.handOver();
+            duties.handOver(endpoint != null && endpoint.connectionCount() > 0);
         }
+        closeParts();
+    }
+
+    /// Stops as a killed process does in the eyes of the other nodes: its port for them goes first,
+    /// and no partition is handed over.
+    public void vanish() {
+        cluster.link().ifPresent(peers -> peers.server().close());
+        closeParts();
+    }
+
+    private void closeParts() {
         while (!opened.isEmpty()) {
             var part = opened.pop();
             try {

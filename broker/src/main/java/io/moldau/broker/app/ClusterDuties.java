@@ -10,9 +10,8 @@ import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replication;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.Leaderships;
 import io.moldau.metadata.NodeImage;
-import io.moldau.metadata.Outcome;
 import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
@@ -39,6 +38,10 @@ final class ClusterDuties implements AutoCloseable {
 
     /// An election takes less.
     private static final long LEADERLESS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    /// For so long after others lead, clients are still told here who does. A client that is told
+    /// goes there at once; one whose connection breaks backs off first, and then has to ask.
+    private static final long DRAIN_MS = 300;
 
     private static final long LOOK_MS = 5;
 
@@ -209,18 +212,19 @@ final class ClusterDuties implements AutoCloseable {
 
     /// Lets others lead what this node leads, as far as there are others: the partitions first, and
     /// then the quorum. While this goes on, its clients are served.
-    void handOver() {
+    void handOver(boolean hasClients) {
         var open = session;
         if (open != null
                 && config.getBoolean("controlled.shutdown.enable")
                 && hasOthers(quorum.image())) {
-            awaitHandOver(open.shutDown(HAND_OVER_MS_MAX));
+            boolean leads = Leaderships.waiting(config.nodeId(), quorum.image()) > 0;
+            awaitHandOver(open.shutDown(HAND_OVER_MS_MAX), leads && hasClients ? DRAIN_MS : 0);
             quorum.handOver().join();
         }
     }
 
     /// Where nobody leads the quorum any more, as when all nodes stop at once, nobody takes over.
-    private void awaitHandOver(CompletableFuture<Void> handedOver) {
+    private void awaitHandOver(CompletableFuture<Void> handedOver, long drainMs) {
         long ledAtNanos = System.nanoTime();
         try {
             while (!handedOver.isDone()) {
@@ -232,6 +236,7 @@ final class ClusterDuties implements AutoCloseable {
                 }
                 TimeUnit.MILLISECONDS.sleep(LOOK_MS);
             }
+            TimeUnit.MILLISECONDS.sleep(drainMs);
         } catch (InterruptedException hurry) {
             Thread.currentThread().interrupt();
         }

@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.load.Producers;
 import io.moldau.chaos.load.SteadyGroup;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// Every node stopped and started again, one after the other, each when `/safe-to-stop` allows it.
@@ -39,6 +42,28 @@ class RollingRestartIT {
                 assertThat(group.failures()).isEmpty();
             }
             cluster.judge(producers);
+        }
+    }
+
+    @Test
+    void aLeaderThatStopsLeavesItsClientsTimeToHearOfItsSuccessor() throws Exception {
+        try (var cluster = LedgerCluster.start("drain", PARTITIONS)) {
+            // given
+            var node = cluster.node(cluster.view().controller() % cluster.size() + 1);
+            try (var client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+                client.setSoTimeout((int) RECOVERS.toMillis());
+                cluster.awaitFullIsr();
+
+                // when
+                long toldNanos = System.nanoTime();
+                var status = CompletableFuture.supplyAsync(node::stop);
+
+                // then
+                assertThat(client.getInputStream().read()).isEqualTo(-1);
+                assertThat(Duration.ofNanos(System.nanoTime() - toldNanos))
+                        .isGreaterThan(Duration.ofMillis(300));
+                assertThat(status.join()).isZero();
+            }
         }
     }
 

@@ -1,0 +1,79 @@
+package io.moldau.cli;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// The command lines of the [Training], run within its process; what they print goes nowhere.
+final class RehearsedLines {
+    private static final int ROUNDS = 3;
+    private static final int RECORDS = 1000;
+    private static final PrintStream NOWHERE =
+            new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+
+    private RehearsedLines() {}
+
+    static Session atTerminal() {
+        return new Session(noInput(), NOWHERE, System.err, true);
+    }
+
+    /// Every command once, and records with each of the usual codecs.
+    static void all(String broker) {
+        run("topics create rehearsal --if-not-exists --partitions 3 -b " + broker);
+        for (int round = 0; round < ROUNDS; round++) {
+            produceAndConsume(broker, round);
+        }
+        for (var line :
+                List.of(
+                        "topics list",
+                        "topics describe rehearsal",
+                        "topics alter rehearsal --config retention.ms=3600000",
+                        "configs describe topic rehearsal",
+                        "groups list",
+                        "groups describe readers",
+                        "groups reset-offsets readers --to earliest",
+                        "cluster info",
+                        "cluster nodes --format json")) {
+            run(line + " -b " + broker);
+        }
+    }
+
+    static void produceAndConsume(String broker, int round) {
+        var codecs = new String[] {"none", "lz4", "zstd"};
+        var lines =
+                IntStream.range(0, RECORDS)
+                        .mapToObj(
+                                number -> "key-%s:record number %s".formatted(number % 100, number))
+                        .collect(Collectors.joining("\n"));
+        run(
+                new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)),
+                "produce rehearsal -K : -z %s -b %s".formatted(codecs[round], broker));
+        run("consume rehearsal -e -f %t/%p@%o:%k=%s\\n -b " + broker);
+        run("consume rehearsal -e -G readers -b " + broker);
+    }
+
+    static void run(String line) {
+        run(noInput(), line);
+    }
+
+    /// @throws IllegalStateException a command failed: what would be kept is not what users run
+    private static void run(ByteArrayInputStream input, String line) {
+        var err = new ByteArrayOutputStream();
+        var session =
+                new Session(
+                        input, NOWHERE, new PrintStream(err, true, StandardCharsets.UTF_8), false);
+        int status = Main.run(session, line.split(" ", -1));
+        if (status != ExitStatus.OK) {
+            throw new IllegalStateException(line + ": " + err.toString(StandardCharsets.UTF_8));
+        }
+    }
+
+    private static ByteArrayInputStream noInput() {
+        return new ByteArrayInputStream(new byte[0]);
+    }
+}
