@@ -19,11 +19,13 @@ import java.util.zip.ZipOutputStream;
 /// what stands before it does not matter.
 ///
 /// On the way it brings classes of old Java releases (picocli is compiled for Java 5) to a format with stack maps. Only
-/// such classes can go into the start-up cache; read from the jar they would be a third of a start.
+/// such classes can go into the start-up cache; read from the jar they would be a third of a start. For the cache's
+/// sake it also writes out [TypeSwitches].
 ///
 ///     java Assemble.java SCRIPT JAR EXECUTABLE COMPRESSION
 class Assemble {
     private static final int OLDEST_WITH_STACK_MAPS = ClassFile.JAVA_6_VERSION;
+    private static final int OLDEST_WITH_TYPE_SWITCHES = ClassFile.JAVA_21_VERSION;
     private static final int FORMAT = ClassFile.JAVA_8_VERSION;
 
     static void main(String[] args) throws IOException {
@@ -59,16 +61,20 @@ class Assemble {
                                               // bytes.
             zip.putNextEntry(copied);
             byte[] bytes = jar.getInputStream(entry).readAllBytes();
-            zip.write(entry.getName().endsWith(".class") ? modern(classes, bytes) : bytes);
+            zip.write(entry.getName().endsWith(".class") ? quick(classes, bytes) : bytes);
         }
         zip.finish();
     }
 
-    private static byte[] modern(ClassFile classes, byte[] bytes) {
+    private static byte[] quick(ClassFile classes, byte[] bytes) {
         int major = (bytes[6] & 0xff) << 8 | bytes[7] & 0xff;
-        if (major >= OLDEST_WITH_STACK_MAPS) {
-            return bytes;
+        if (major >= OLDEST_WITH_TYPE_SWITCHES) {
+            return TypeSwitches.writtenOut(classes, bytes);
         }
+        return major >= OLDEST_WITH_STACK_MAPS ? bytes : modern(classes, bytes);
+    }
+
+    private static byte[] modern(ClassFile classes, byte[] bytes) {
         // Each body is written anew, or it would be copied as it is, without stack maps.
         ClassTransform newBodies =
                 ClassTransform.transformingMethodBodies((code, element) -> code.with(element));
