@@ -128,15 +128,24 @@ public final class PeerChannels implements AutoCloseable {
         if (state == ConnectivityState.READY) {
             ready.add(address);
             lostNanos.remove(address);
-        } else if (ready.remove(address)) {
+        } else if (ready.contains(address)) {
             lostNanos.put(address, System.nanoTime());
+            ready.remove(address);
         }
     }
 
     /// Whether the connection to `address` broke a moment ago, and there is no other yet.
     public boolean hasLost(PeerAddress address) {
+        // A client that has lost the same node may be here before the news of the channel is.
+        if (ready.contains(address) && !isReady(channels.get(address))) {
+            return true;
+        }
         var since = lostNanos.get(address);
         return since != null && System.nanoTime() - since < LOST_NANOS;
+    }
+
+    private static boolean isReady(ManagedChannel channel) {
+        return channel.getState(false) == ConnectivityState.READY;
     }
 
     private void redial(PeerAddress address, ManagedChannel channel) {
