@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,12 +17,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A file system takes a file's pages out of memory and gives its blocks back in one go, which for
 /// a segment of 1 GB keeps a core busy for half a second and others from the disk for some of it.
-/// So a large file is cut down piece by piece first, with a rest after each.
+/// So a large file is cut down piece by piece first, at the [RemovalPace].
 final class Trash {
     private static final Logger LOGGER = LoggerFactory.getLogger(Trash.class);
-    private static final long PIECE_BYTES = 16L << 20;
-    private static final long REST_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(4);
-    private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// @param open files that somebody was reading when they went; empty for most
     private record Item(Path path, long dueMs, List<PooledFile> open) {
@@ -62,23 +58,25 @@ final class Trash {
     /// done: his would be the thread that waits for the disk otherwise. What the disk refuses to
     /// remove stays for the next start.
     void sweep(long nowMs) {
+        var pace = new RemovalPace();
         for (var item : items) {
             if (closed) {
                 return;
             }
             // Whoever takes it out of the queue removes it.
             if (item.dueMs() <= nowMs && !item.isRead() && items.remove(item)) {
-                remove(item.path());
+                remove(item.path(), pace);
             }
         }
     }
 
     /// Removes everything at once, for the room is needed. Whoever reads it still has it.
     void sweepAll() {
+        var pace = new RemovalPace();
         hurried = true;
         try {
             for (var item = items.poll(); item != null; item = items.poll()) {
-                remove(item.path());
+                remove(item.path(), pace);
             }
         } finally {
             hurried = false;
@@ -90,49 +88,56 @@ final class Trash {
         closed = true;
     }
 
-    private void remove(Path path) {
+    private void remove(Path path, RemovalPace pace) {
         try {
             if (disk.isDirectory(path)) {
                 for (var name : disk.list(path)) {
-                    removeFile(path.resolve(name));
+                    removeFile(path.resolve(name), pace);
                 }
             }
-            removeFile(path);
+            removeFile(path, pace);
         } catch (UncheckedIOException e) {
             LOGGER.atWarn().addKeyValue("path", path).setCause(e).log("cannot remove");
         }
     }
 
-    private void removeFile(Path file) {
-        if (!disk.isDirectory(file) && disk.size(file) > PIECE_BYTES && !cutDown(file)) {
-            return;
+    private void removeFile(Path file, RemovalPace pace) {
+        long bytes = disk.isDirectory(file) ? 0 : disk.size(file);
+        if (bytes > pieceBytes(pace)) {
+            bytes = cutDown(file, pace);
         }
         if (!closed) {
+            long beganNanos = System.nanoTime();
             disk.delete(file);
+            rest(pace, bytes, beganNanos);
         }
     }
 
-    /// Returns false when there is no time left for it.
-    private boolean cutDown(Path file) {
+    /// Returns how much is left: a piece at most, unless there was no time for it.
+    private long cutDown(Path file, RemovalPace pace) {
         // Or a crash gives the file its old name back, and not what was cut off.
         disk.syncDirectory(file.getParent());
         try (var channel = disk.open(file)) {
-            for (long left = channel.size(); left > PIECE_BYTES && !closed; ) {
+            long left = channel.size();
+            for (long piece = pieceBytes(pace); left > piece && !closed; piece = pieceBytes(pace)) {
                 long beganNanos = System.nanoTime();
-                left -= PIECE_BYTES;
+                left -= piece;
                 channel.truncate(left);
-                rest(System.nanoTime() - beganNanos);
+                rest(pace, piece, beganNanos);
             }
+            return left;
         } catch (IOException e) {
             throw new UncheckedIOException(e.toString(), e);
         }
-        return !closed;
     }
 
-    /// As long as the last piece took: a busy machine gets more time.
-    private void rest(long tookNanos) {
+    private long pieceBytes(RemovalPace pace) {
+        return hurried ? RemovalPace.PIECE_BYTES_MAX : pace.pieceBytes();
+    }
+
+    private void rest(RemovalPace pace, long bytes, long beganNanos) {
         if (!hurried) {
-            LockSupport.parkNanos(Math.clamp(tookNanos, REST_NANOS_MIN, REST_NANOS_MAX));
+            LockSupport.parkNanos(pace.restNanosAfter(bytes, System.nanoTime() - beganNanos));
         }
     }
 
