@@ -1,0 +1,64 @@
+package io.moldau.chaos.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.Command;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The executable's classes are not quite the compiler's: their switches over types are written
+/// out.
+class AssembledClassesIT {
+    private static final List<String> SIMULATION =
+            List.of("chaos", "sim", "--from", "1", "--seeds", "60");
+
+    @Test
+    void aNodeGeneratesNoClassForASwitchOfOurs(@TempDir Path folder) throws Exception {
+        // given
+        var loaded = folder.resolve("loaded");
+        var launch =
+                Acceptance.launch("assembled")
+                        .withEnvironment(Map.of("MOLDAU_JVM_OPTS", "-Xlog:class+load:" + loaded));
+
+        // when
+        try (var broker = BrokerProcess.start(launch)) {
+            broker.stop();
+        }
+
+        // then
+        assertThat(Files.readAllLines(loaded))
+                .filteredOn(line -> line.contains(" io.moldau."))
+                .isNotEmpty()
+                .filteredOn(line -> line.contains("$$TypeSwitch"))
+                .isEmpty();
+    }
+
+    @Test
+    void aSimulationGoesAsItDoesWithTheCompilersClasses() throws Exception {
+        // given
+        var line = new ArrayList<>(Acceptance.java("512m"));
+        line.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.moldau.cli.Main"));
+        line.addAll(SIMULATION);
+        var compiled = new ProcessBuilder(line).redirectErrorStream(true).start();
+
+        // when
+        var assembled = Command.run(SIMULATION.toArray(String[]::new));
+
+        // then
+        var expected = new String(compiled.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(counts(assembled.output())).contains(" events").isEqualTo(counts(expected));
+    }
+
+    /// All that is told behind the last "seeds a second".
+    private static String counts(String output) {
+        return output.substring(output.lastIndexOf("/s)") + 1);
+    }
+}
