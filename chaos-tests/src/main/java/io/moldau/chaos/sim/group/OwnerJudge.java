@@ -116,12 +116,20 @@ final class OwnerJudge {
             putOut.merge(memberId, epoch, Math::max);
         }
         // One that came back under its name may hear late of a report from before.
-        boolean isOld = epoch <= putOut.getOrDefault(memberId, -1);
+        boolean isOld =
+                epoch <= putOut.getOrDefault(memberId, -1) || hasJoinedSince(memberId, epoch);
         if (((isSentAway && isTooSoon) || isMissed) && isMember(memberId) && !isOld) {
             throw violation(
                     "the coordinator of epoch %s sends %s of epoch %s away with %s"
                             .formatted(term == null ? -1 : term.epoch, memberId, epoch, error));
         }
+    }
+
+    /// Whether it is in the first epoch of a new membership, which is later than `epoch`.
+    private boolean hasJoinedSince(String memberId, int epoch) {
+        var known = metadata.newest().consumerGroup(group);
+        var member = known == null ? null : known.members().get(memberId);
+        return member != null && member.previousEpoch() == 0 && member.epoch() > epoch;
     }
 
     private Violation violation(String what) {
