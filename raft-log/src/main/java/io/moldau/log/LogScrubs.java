@@ -85,6 +85,16 @@ final class LogScrubs {
         }
     }
 
+    /// See [PartitionLog#soundEndBefore].
+    long soundEndBefore(LogDamage damage) {
+        for (var segment : segments.all()) {
+            if (segment.file().path().equals(damage.file())) {
+                return segment.search().soundEndBefore(damage);
+            }
+        }
+        return damage.fromOffset();
+    }
+
     /// See [PartitionLog#checkRead].
     void checkRead(ByteBuffer read, WholeBatches batches, long offset) {
         var known = epochs.sound(segments);

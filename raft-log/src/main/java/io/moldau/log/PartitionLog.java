@@ -335,6 +335,11 @@ public final class PartitionLog {
         return upkeep.facts(nowMs, stableEnd, cleaning, recoveryPoint());
     }
 
+    /// Where to cut so that `damage` is gone. Reads the headers of its segment.
+    public long soundEndBefore(LogDamage damage) {
+        return scrubs.soundEndBefore(damage);
+    }
+
     /// Takes away the records from `offset` on.
     public void truncateTo(long offset) {
         checkWritable();

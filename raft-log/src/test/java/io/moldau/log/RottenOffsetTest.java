@@ -7,6 +7,7 @@ import io.moldau.env.sim.SimDisk;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TestBatches;
 import io.moldau.log.segment.DamagedLogException;
+import io.moldau.log.segment.LogDamage;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,9 +44,12 @@ class RottenOffsetTest {
         rot(ROTTEN, bit);
     }
 
+    private Path segment() {
+        return fixture.folder().resolve(String.format(Locale.ROOT, "%020d.log", 0));
+    }
+
     private void rot(int batch, int bit) {
-        var segment = fixture.folder().resolve(String.format(Locale.ROOT, "%020d.log", 0));
-        disk.flip(segment, batch * BATCH_BYTES + 7 - bit / 8, 1 << bit % 8);
+        disk.flip(segment(), batch * BATCH_BYTES + 7 - bit / 8, 1 << bit % 8);
     }
 
     private void rotWhileAway(int bit) {
@@ -240,5 +244,34 @@ class RottenOffsetTest {
                     .isGreaterThanOrEqualTo(3 * BATCH_BYTES);
             rotten.close();
         }
+    }
+
+    @Test
+    void damageThatShowsOneBatchLateIsCutWhereItLies() {
+        // given
+        rot(6);
+
+        // when
+        long end = fixture.log.soundEndBefore(damageAt(ROTTEN + 1, 3 * (ROTTEN + 1) + 64));
+
+        // then
+        assertThat(end).isEqualTo(3 * ROTTEN);
+    }
+
+    @Test
+    void aSoundBatchBeforeDamageIsKept() {
+        // given
+        rot(6);
+
+        // when
+        long end = fixture.log.soundEndBefore(damageAt(ROTTEN, 3 * ROTTEN));
+
+        // then
+        assertThat(end).isEqualTo(3 * ROTTEN);
+    }
+
+    private LogDamage damageAt(int batch, long offset) {
+        return new LogDamage(
+                segment(), (long) batch * BATCH_BYTES, offset, -1, "offsets out of order");
     }
 }

@@ -40,8 +40,7 @@ final class Repair {
     /// it is the last batch that leads to the wrong place.
     private static long damagedFrom(PartitionLog log, LogDamage damage) {
         long end = log.logEndOffset();
-        return damage.fromOffset() < end || end == log.logStartOffset()
-                ? damage.fromOffset()
-                : log.batchStart(end - 1);
+        long from = log.soundEndBefore(damage);
+        return from < end || end == log.logStartOffset() ? from : log.batchStart(end - 1);
     }
 }

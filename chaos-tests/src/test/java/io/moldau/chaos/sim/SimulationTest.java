@@ -43,7 +43,7 @@ class SimulationTest {
     @ValueSource(
             longs = {
                 50002266, 51000550, 60000006, 60003464, 60011654, 73036412, 83147613, 84043892,
-                90696365, 91072201, 91138364, 91378725, 95022500
+                90696365, 91072201, 91138364, 91378725, 95022500, 95255774, 102191072, 102242395
             })
     void keepsItsPromisesForSeedsThatFailedBefore(long seed) {
         var verdict =

@@ -159,6 +159,21 @@ public final class SegmentSearch {
         return entry < 1 ? segment.baseOffset() : segment.offsets().offset(entry - 1) + 1;
     }
 
+    /// Where the records end that can be kept of those before `damage`. Whoever met it took its
+    /// offset from the header of the batch before, and that may be the one that has rotted.
+    public long soundEndBefore(LogDamage damage) {
+        var batches = segment.batchesFrom(0);
+        long next = segment.baseOffset();
+        while (batches.next() && batches.position() < damage.position()) {
+            boolean isLast = batches.position() + batches.sizeBytes() >= damage.position();
+            if (isLast && (batches.baseOffset() != next || !batches.checkWhole())) {
+                return Math.min(next, damage.fromOffset());
+            }
+            next = batches.lastOffset() + 1;
+        }
+        return damage.fromOffset();
+    }
+
     /// The first record at or behind `fromOffset` that is not older than `timestampMs`.
     public Optional<RecordPoint> firstNotBefore(long timestampMs, long fromOffset) {
         segment.loadTimes();
