@@ -87,8 +87,8 @@ final class ThrottleTest {
     }
 
     @AfterEach
-    void releaseAnswers() {
-        channel.releaseOutbound();
+    void releaseWhatTheConnectionHolds() {
+        channel.finishAndReleaseAll();
     }
 
     private int answers() {
