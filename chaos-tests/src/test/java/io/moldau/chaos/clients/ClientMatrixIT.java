@@ -8,8 +8,10 @@ import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.Topics;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -37,6 +39,11 @@ class ClientMatrixIT {
 
     private final Matrix matrix = new Matrix();
     private final Map<String, List<String>> topicsOf = new HashMap<>();
+
+    /// Who has had the first step. A later one that runs alone, as at a second try, makes up for
+    /// it.
+    private final Set<String> writers = new HashSet<>();
+
     private final Map<String, Long> written = new HashMap<>();
     private final Map<String, Map<String, Long>> committedBefore = new HashMap<>();
     private final Map<String, ClientProcess> producers = new HashMap<>();
@@ -76,6 +83,7 @@ class ClientMatrixIT {
     @MethodSource("clients")
     void carriesEveryCompression(Client client) throws Exception {
         assumePresent(client);
+        writers.add(client.name());
         var failures = new ArrayList<String>();
         for (var codec : CODECS) {
             try {
@@ -151,6 +159,10 @@ class ClientMatrixIT {
     @MethodSource("clients")
     void resumesAtItsCommitsAfterARestart(Client client) throws Exception {
         assumePresent(client);
+        if (!writers.contains(client.name())) {
+            sharesAGroupThatGrowsAndShrinks(client);
+            restarted = false;
+        }
         var before = committedBefore.get(group(client));
         Assumptions.assumeTrue(before != null, "its group got nowhere before");
         matrix.put(client.label(), "after restart", "FAILED");
@@ -199,12 +211,15 @@ class ClientMatrixIT {
     }
 
     /// Its own topics; a client that only appears in groups reads what its twin wrote.
-    private List<String> topicsFor(Client client) {
+    private List<String> topicsFor(Client client) throws Exception {
         var twin =
                 client instanceof Client.Java java
-                        ? new Client.Java(java.version(), List.of()).name()
-                        : client.name();
-        var topics = topicsOf.get(twin);
+                        ? new Client.Java(java.version(), List.of())
+                        : client;
+        if (!writers.contains(twin.name())) {
+            carriesEveryCompression(twin);
+        }
+        var topics = topicsOf.get(twin.name());
         Assumptions.assumeTrue(topics != null, "it could not write anything before");
         return topics;
     }
