@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -215,11 +214,23 @@ public final class OffsetBlock {
             return found.size() == 1 ? this : new Rows(commits, form | WITH_RUNS, found);
         }
 
-        /// The last one counts of those that a client sent for one partition.
+        /// The last one counts of those that a client sent for one partition. Java's client sends
+        /// them in the order of a hash map, so this is the usual case.
         private static List<PartitionCommit> sorted(List<PartitionCommit> commits) {
-            var byPartition = new TreeMap<Integer, PartitionCommit>();
-            commits.forEach(commit -> byPartition.put(commit.partition(), commit));
-            return List.copyOf(byPartition.values());
+            var order = new long[commits.size()];
+            for (int i = 0; i < order.length; i++) {
+                order[i] = (long) commits.get(i).partition() << Integer.SIZE | i;
+            }
+            Arrays.sort(order);
+            var sorted = new ArrayList<PartitionCommit>(order.length);
+            for (long key : order) {
+                var commit = commits.get((int) key);
+                if (!sorted.isEmpty() && sorted.getLast().partition() == commit.partition()) {
+                    sorted.removeLast();
+                }
+                sorted.add(commit);
+            }
+            return sorted;
         }
 
         int size() {
