@@ -88,7 +88,7 @@ final class ClassicCalls {
                 host.group.heartbeat(
                         report(join, memberId, subscription.orElseThrow()),
                         topics.get(),
-                        table.consumerSettings(slot.groupId()),
+                        table.consumerSettings(slot.id()),
                         table.nowMs());
         answer(
                 slot,
@@ -183,7 +183,7 @@ final class ClassicCalls {
         var who = new GenerationMember(beat.memberId(), beat.instanceId(), beat.generation());
         var error =
                 host.group.classicHeartbeat(
-                        who, topics.get(), table.consumerSettings(slot.groupId()), table.nowMs());
+                        who, topics.get(), table.consumerSettings(slot.id()), table.nowMs());
         answer(slot, host, beat.caller(), Set.of(), new Alive(error));
     }
 

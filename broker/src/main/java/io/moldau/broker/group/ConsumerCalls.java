@@ -1,13 +1,14 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.coordinator.Commands;
 import io.moldau.broker.coordinator.Seats;
+import io.moldau.broker.coordinator.Slots;
 import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.ConsumerGroup;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
 import io.moldau.broker.group.consumer.Heartbeat;
 import io.moldau.broker.group.consumer.Topics;
 import io.moldau.metadata.ConsumerGroupImage;
-import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -20,19 +21,22 @@ import org.apache.kafka.common.protocol.Errors;
 /// What members of KIP-848 ask of the groups of one table. Called by tasks of the table.
 final class ConsumerCalls {
     private final GroupTable table;
-    private final Commands commands;
+    private final Slots<GroupSlot> slots;
+    private final GroupSaves saves;
     private final Seats seats;
     private final Chronicler chronicler;
     private final Supplier<Topics> topics;
 
     ConsumerCalls(
             GroupTable table,
-            Commands commands,
+            Slots<GroupSlot> slots,
+            GroupSaves saves,
             Seats seats,
             Chronicler chronicler,
             Supplier<Topics> topics) {
         this.table = table;
-        this.commands = commands;
+        this.slots = slots;
+        this.saves = saves;
         this.seats = seats;
         this.chronicler = chronicler;
         this.topics = topics;
@@ -46,12 +50,12 @@ final class ConsumerCalls {
 
     /// After every step: saves what is new, and tells of it.
     void follow(GroupSlot slot, ConsumerHost host) {
-        chronicler.tell(slot.groupId(), host.group.takeEpisodes());
-        if (table.holds(slot) && isToBecomeClassic(slot, host)) {
+        chronicler.tell(slot.id(), host.group.takeEpisodes());
+        if (slots.holds(slot) && isToBecomeClassic(slot, host)) {
             becomeClassic(slot, host);
         } else {
-            commands.saveMembers(slot, host);
-            table.settle(slot);
+            saves.saveMembers(slot, host);
+            slots.settle(slot);
         }
     }
 
@@ -59,7 +63,7 @@ final class ConsumerCalls {
 
     private boolean isToBecomeClassic(GroupSlot slot, ConsumerHost host) {
         return host.group.classics().areAmongThemselves()
-                && table.consumerSettings(slot.groupId()).migration().allowsDowngrade();
+                && table.consumerSettings(slot.id()).migration().allowsDowngrade();
     }
 
     /// The last member of KIP-848 is gone: the others agree among themselves again.
@@ -75,7 +79,7 @@ final class ConsumerCalls {
         var untold = host.untold().take();
         Commands.watch(
                 successor,
-                commands.change(successor, new SaveGroup(image, successor.coordinatorEpoch))
+                saves.save(successor, image)
                         .thenAccept(outcome -> {
                             switch (outcome) {
                                 case Outcome.Accepted _ -> untold.tell(_ -> true);
@@ -83,16 +87,16 @@ final class ConsumerCalls {
                                         when error == Errors.COORDINATOR_NOT_AVAILABLE ->
                                         untold.failUnknown();
                                 case Outcome.Refused _ ->
-                                        untold.fail(GroupSlot.elsewhere(slot.groupId()));
+                                        untold.fail(GroupSlot.elsewhere(slot.id()));
                             }
                         }));
-        table.settle(successor);
+        slots.settle(successor);
     }
 
     /// Somebody of KIP-848 reports to a classic group, or to one that nobody knows.
     private CompletableFuture<Answer> onClassic(
             GroupSlot slot, ClassicGroup classic, Heartbeat beat) {
-        var groupId = slot.groupId();
+        var groupId = slot.id();
         if (classic.isDead()) {
             return CompletableFuture.completedFuture(ConsumerHost.isBeingDeleted(groupId));
         }
@@ -100,7 +104,7 @@ final class ConsumerCalls {
         boolean mayUpgrade = classic.isEmpty() || isOfConsumers;
         if (beat.memberEpoch() != Heartbeat.JOINING) {
             var answer = ConsumerHost.isToJoin(groupId, isOfConsumers && table.exists(slot));
-            table.settle(slot);
+            slots.settle(slot);
             return whenHeld(slot, answer);
         }
         var upgraded =
@@ -117,11 +121,11 @@ final class ConsumerCalls {
     /// @param joins whom that is done for
     private CompletableFuture<Answer> upgrade(
             GroupSlot slot, ClassicGroup classic, ConsumerGroupImage upgraded, Heartbeat joins) {
-        var settings = table.consumerSettings(slot.groupId());
+        var settings = table.consumerSettings(slot.id());
         var group = ConsumerGroup.movedOver(upgraded, settings, table.nowMs());
         var answer = group.heartbeat(joins, topics.get(), settings, table.nowMs());
         if (answer.error() != Errors.NONE) {
-            table.settle(slot);
+            slots.settle(slot);
             return CompletableFuture.completedFuture(answer); // Nobody moves for that.
         }
         var host = table.host(group);
@@ -136,7 +140,7 @@ final class ConsumerCalls {
 
     /// Takes the report of a member of KIP-848.
     CompletableFuture<Answer> heartbeat(String groupId, Heartbeat beat) {
-        var slot = table.slot(groupId);
+        var slot = slots.get(groupId);
         if (slot.group instanceof ClassicGroup classic) {
             return onClassic(slot, classic, beat);
         }
@@ -165,34 +169,34 @@ final class ConsumerCalls {
 
     /// A node that has been succeeded, and has not heard of it, does not know who has joined since.
     private CompletableFuture<Answer> whenHeld(GroupSlot slot, Answer answer) {
-        return seats.stillHolds(slot.groupId(), slot.coordinatorEpoch)
+        return seats.stillHolds(slot.id(), slot.coordinatorEpoch())
                 .thenApply(isHere -> {
                     if (isHere) {
                         return answer;
                     }
-                    throw GroupSlot.elsewhere(slot.groupId());
+                    throw GroupSlot.elsewhere(slot.id());
                 });
     }
 
     /// Empty for a group that does not exist, or whose members speak the classic protocol.
     Optional<ConsumerGroupView> describe(String groupId) {
-        var slot = table.slot(groupId);
+        var slot = slots.get(groupId);
         var view =
                 slot.group instanceof ConsumerHost host
                         ? Optional.of(host.group.view())
                         : Optional.<ConsumerGroupView>empty();
-        table.settle(slot);
+        slots.settle(slot);
         return view;
     }
 
     /// Whether a member of KIP-848 may read the group's offsets.
     Errors admitFetch(String groupId, String memberId, int memberEpoch) {
-        var slot = table.slot(groupId);
+        var slot = slots.get(groupId);
         var error =
                 slot.group instanceof ConsumerHost host
                         ? host.group.admitCommit(memberId, Optional.empty(), memberEpoch, List.of())
                         : Errors.NONE;
-        table.settle(slot);
+        slots.settle(slot);
         return error;
     }
 }

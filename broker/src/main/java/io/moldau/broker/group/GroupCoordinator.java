@@ -1,6 +1,7 @@
 package io.moldau.broker.group;
 
 import io.moldau.broker.coordinator.Seats;
+import io.moldau.broker.coordinator.Strand;
 import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
 import io.moldau.broker.group.consumer.Heartbeat;
@@ -68,7 +69,12 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 shards.all().stream()
                         .map(shard ->
                                 new GroupTable(
-                                        shard, seats, store, settings, () -> topics, steadyMs))
+                                        new Strand(shard),
+                                        seats,
+                                        store,
+                                        settings,
+                                        () -> topics,
+                                        steadyMs))
                         .toList();
     }
 
@@ -87,14 +93,14 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         seats.open();
         follow();
         for (var table : tables) {
-            table.repeat(settings::offsetsRetentionCheckIntervalMs, () -> sweep(table));
+            table.strand().repeat(settings::offsetsRetentionCheckIntervalMs, () -> sweep(table));
         }
     }
 
     /// Goes by other settings, with the groups that it has as with those to come.
     public void obey(GroupSettings changed) {
         settings = changed;
-        tables.forEach(table -> table.executeLater(() -> table.obey(changed)));
+        tables.forEach(table -> table.strand().executeLater(() -> table.obey(changed)));
     }
 
     /// To be told of every image: groups come and go with the partitions of `__consumer_offsets`
@@ -127,7 +133,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         }
         for (var table : tables) {
             var withMembers = byTable.getOrDefault(table, List.of());
-            table.executeLater(() -> table.follow(withMembers));
+            table.strand().executeLater(() -> table.slots().follow(withMembers));
         }
     }
 
@@ -144,10 +150,11 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         groupIds.addAll(expiryNews.groups()); // Some may be gone altogether.
         for (var groupId : groupIds) {
             if (table.equals(table(groupId))) {
-                table.executeLater(() -> {
-                    table.offsets().expire(groupId, wallMs);
-                    var _ = expiry(table, groupId, wallMs);
-                });
+                table.strand()
+                        .executeLater(() -> {
+                            table.offsets().expire(groupId, wallMs);
+                            var _ = expiry(table, groupId, wallMs);
+                        });
             }
         }
     }
@@ -176,7 +183,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                         .map(groupId -> {
                             var table = table(groupId);
                             return CompletableFuture.supplyAsync(
-                                    () -> expiry(table, groupId, wallMs), table);
+                                    () -> expiry(table, groupId, wallMs), table.strand());
                         })
                         .toList();
         return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
@@ -185,7 +192,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
 
     /// Looks for expired offsets now.
     void expireOffsets() {
-        tables.forEach(table -> table.executeLater(() -> sweep(table)));
+        tables.forEach(table -> table.strand().executeLater(() -> sweep(table)));
     }
 
     /// Hands a member's call to its group.
@@ -287,13 +294,15 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// What befell a group while this node coordinated it, oldest first; the last times only.
     public CompletableFuture<List<Episode>> storyOf(String groupId) {
         var table = table(groupId);
-        return CompletableFuture.supplyAsync(() -> table.storyOf(groupId), table);
+        return CompletableFuture.supplyAsync(() -> table.storyOf(groupId), table.strand());
     }
 
     /// All groups of this node that have members, saved state or offsets.
     public CompletableFuture<Collection<GroupView>> list() {
         var perShard =
-                tables.stream().map(t -> CompletableFuture.supplyAsync(t::loaded, t)).toList();
+                tables.stream()
+                        .map(t -> CompletableFuture.supplyAsync(t::loaded, t.strand()))
+                        .toList();
         return CompletableFuture.allOf(perShard.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> {
                     var views = new HashMap<String, GroupView>();
@@ -334,7 +343,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         try {
             return done.thenComposeAsync(
                     _ -> closing ? CompletableFuture.failedFuture(stopping()) : task.apply(table),
-                    table);
+                    table.strand());
         } catch (RejectedExecutionException shardClosed) {
             return CompletableFuture.failedFuture(stopping());
         }
@@ -348,6 +357,6 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     @Override
     public void close() {
         closing = true;
-        tables.forEach(table -> table.execute(table::resign));
+        tables.forEach(table -> table.strand().execute(table.slots()::resign));
     }
 }

@@ -1,100 +1,86 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.coordinator.Commands;
+import io.moldau.broker.coordinator.Protocol;
 import io.moldau.broker.coordinator.Seats;
-import io.moldau.broker.coordinator.Serial;
+import io.moldau.broker.coordinator.Slots;
+import io.moldau.broker.coordinator.Strand;
 import io.moldau.broker.group.consumer.ConsumerGroup;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.Topics;
 import io.moldau.broker.group.story.Episode;
-import io.moldau.broker.shard.Shard;
-import io.moldau.broker.shard.Timer;
 import io.moldau.metadata.GroupImage;
-import io.moldau.metadata.MetadataCommand.DeleteGroup;
-import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The groups of one shard that this node coordinates: gives each its events, carries out its
-/// effects and keeps its timer.
+/// The groups of one strand that this node coordinates: gives each its events, and carries out its
+/// effects.
 ///
-/// Every method but [#execute] is called by a task of its own, and those run one after the other.
-/// In memory are the groups that have members, and those that something is under way for; the
-/// others are in the store and come back when somebody asks for them.
-final class GroupTable implements Executor {
-    private final Shard shard;
-    private final Serial serial;
+/// Called by tasks of its [#strand()]. In memory are the groups that have members, and those that
+/// something is under way for; the others are in the store and come back when somebody asks for
+/// them.
+final class GroupTable implements Protocol<GroupSlot> {
+    private final Strand strand;
     private final Seats seats;
     private final MetadataStore store;
     private GroupSettings settings;
     private final LongSupplier nowMs;
-    private final Commands commands;
+    private final Slots<GroupSlot> slots;
+    private final GroupSaves saves;
     private final Chronicler chronicler = new Chronicler();
     private final OffsetCalls offsets;
     private final ConsumerCalls consumers;
     private final ClassicCalls classics;
-    private final Map<String, GroupSlot> slots = new HashMap<>();
 
     GroupTable(
-            Shard shard,
+            Strand strand,
             Seats seats,
             MetadataStore store,
             GroupSettings settings,
             Supplier<Topics> topics,
             LongSupplier nowMs) {
-        this.shard = shard;
+        this.strand = strand;
         this.seats = seats;
-        this.serial = new Serial(shard);
         this.store = store;
         this.settings = settings;
         this.nowMs = nowMs;
-        this.commands = new Commands(this, store);
-        this.offsets = new OffsetCalls(this, commands, seats, store);
-        this.consumers = new ConsumerCalls(this, commands, seats, chronicler, topics);
+        this.slots = new Slots<>(this, seats, strand, nowMs);
+        var commands = new Commands<>(slots, strand, store);
+        this.saves = new GroupSaves(slots, commands);
+        this.offsets = new OffsetCalls(this, slots, commands, seats, store);
+        this.consumers = new ConsumerCalls(this, slots, saves, seats, chronicler, topics);
         this.classics = new ClassicCalls(this, consumers, topics);
     }
 
-    /// Runs `task` here and now if nothing else runs, or else after what does.
-    @Override
-    public void execute(Runnable task) {
-        serial.execute(task);
+    /// Any thread.
+    Strand strand() {
+        return strand;
     }
 
-    /// Runs `task` later, on the shard's thread: for callers that have better things to do.
-    void executeLater(Runnable task) {
-        shard.execute(() -> serial.execute(task));
-    }
-
-    Timer schedule(long delayMs, Runnable task) {
-        return shard.schedule(delayMs, () -> serial.execute(task));
-    }
-
-    void repeat(LongSupplier pauseMs, Runnable task) {
-        shard.repeat(pauseMs, () -> serial.execute(task));
+    Slots<GroupSlot> slots() {
+        return slots;
     }
 
     void obey(GroupSettings changed) {
         settings = changed;
-        slots.values().forEach(slot -> slot.group.obey(changed));
+        slots.all().forEach(slot -> slot.group.obey(changed));
     }
 
     // ---- members ----
 
     /// Hands an event to a group of the classic protocol.
     void step(String groupId, GroupEvent event) {
-        var slot = event instanceof GroupEvent.Join ? slotToJoin(groupId) : slot(groupId);
+        var slot = event instanceof GroupEvent.Join ? slotToJoin(groupId) : slots.get(groupId);
         switch (slot.group) {
             case ClassicGroup group -> step(slot, group, event);
             case ConsumerHost host -> classics.step(slot, host, event);
@@ -111,7 +97,7 @@ final class GroupTable implements Executor {
                         chronicler.rebalanced(group.groupId(), rebalanced, nowMs.getAsLong());
             }
         }
-        settle(slot);
+        slots.settle(slot);
     }
 
     /// A node that has been succeeded, and has not heard of it, does not know who has joined since:
@@ -123,22 +109,22 @@ final class GroupTable implements Executor {
         }
         Commands.watch(
                 slot,
-                seats.stillHolds(slot.groupId(), slot.coordinatorEpoch)
+                seats.stillHolds(slot.id(), slot.coordinatorEpoch())
                         .thenAccept(isHere -> {
                             if (isHere) {
                                 caller.complete(answer);
                             } else {
-                                caller.fail(GroupSlot.elsewhere(slot.groupId()));
+                                caller.fail(GroupSlot.elsewhere(slot.id()));
                             }
                         }));
     }
 
     private void save(GroupSlot slot, ClassicGroup group, GroupEffect.Save save) {
-        var before = store.image().group(slot.groupId());
+        var before = store.image().group(slot.id());
         chronicler.assigned(before, save.group(), nowMs.getAsLong());
         Commands.watch(
                 slot,
-                commands.change(slot, new SaveGroup(save.group(), slot.coordinatorEpoch))
+                saves.save(slot, save.group())
                         .thenAccept(outcome -> step(slot, group, verdict(save.saveId(), outcome))));
     }
 
@@ -178,9 +164,9 @@ final class GroupTable implements Executor {
     }
 
     CompletableFuture<Errors> delete(String groupId) {
-        var slot = slot(groupId);
+        var slot = slots.get(groupId);
         if (!exists(slot)) {
-            settle(slot);
+            slots.settle(slot);
             return CompletableFuture.completedFuture(Errors.GROUP_ID_NOT_FOUND);
         }
         return delete(slot);
@@ -189,10 +175,10 @@ final class GroupTable implements Executor {
     CompletableFuture<Errors> delete(GroupSlot slot) {
         var error = slot.group.delete();
         if (error != Errors.NONE) {
-            settle(slot);
+            slots.settle(slot);
             return CompletableFuture.completedFuture(error);
         }
-        return commands.change(slot, new DeleteGroup(slot.groupId(), slot.coordinatorEpoch))
+        return saves.delete(slot)
                 .thenApply(outcome ->
                         outcome instanceof Outcome.Refused(var refusal, _) ? refusal : Errors.NONE);
     }
@@ -203,88 +189,62 @@ final class GroupTable implements Executor {
     }
 
     <T> T read(String groupId, Function<GroupSlot, T> what) {
-        var slot = slot(groupId);
+        var slot = slots.get(groupId);
         var read = what.apply(slot);
-        settle(slot);
+        slots.settle(slot);
         return read;
     }
 
     /// The groups that the store does not know as well.
     List<GroupView> loaded() {
-        return slots.values().stream()
-                .filter(slot -> slot.inFlight.get() > 0 || !slot.group.isIdle())
+        return slots.all().stream()
+                .filter(slot -> slot.hasCommandsInFlight() || !slot.group.isIdle())
                 .map(slot -> slot.group.view())
                 .toList();
     }
 
     /// The groups in memory, those included that only the last commit left there.
     Set<String> loadedIds() {
-        return Set.copyOf(slots.keySet());
+        return slots.all().stream().map(GroupSlot::id).collect(Collectors.toSet());
     }
 
-    /// Lets go of groups that others coordinate by now, and brings those to life that have members
-    /// and have come here, so that their sessions can expire. Their members go on in the same
-    /// generation, with sessions that begin anew.
-    ///
-    /// @param withMembers groups of this table
-    void follow(List<String> withMembers) {
-        List.copyOf(slots.values()).forEach(this::resignIfElsewhere);
-        for (var groupId : withMembers) {
-            if (seats.isHere(groupId)) {
-                settle(slot(groupId));
-            }
+    // ---- on the runtime ----
+
+    /// The members of a group that was another's go on in the same generation, with sessions that
+    /// begin anew.
+    @Override
+    public GroupSlot restore(String groupId, int coordinatorEpoch) {
+        return new GroupSlot(saved(groupId), coordinatorEpoch);
+    }
+
+    @Override
+    public void onTime(GroupSlot slot) {
+        switch (slot.group) {
+            case ClassicGroup group -> step(slot, group, new GroupEvent.Tick());
+            case ConsumerHost host -> consumers.expire(slot, host);
         }
     }
 
-    /// False for one that was let go of.
-    boolean holds(GroupSlot slot) {
-        return slot.equals(slots.get(slot.groupId()));
-    }
-
-    private void resignIfElsewhere(GroupSlot slot) {
-        if (slot.coordinatorEpoch != seats.epochOf(slot.groupId())) {
-            resign(slot);
-        }
-    }
-
-    /// Sends everybody who waits away.
-    void resign() {
-        List.copyOf(slots.values()).forEach(this::resign);
-    }
-
-    private void resign(GroupSlot slot) {
-        slots.remove(slot.groupId(), slot);
+    @Override
+    public void onResigned(GroupSlot slot) {
         switch (slot.group) {
             case ClassicGroup group -> step(slot, group, new GroupEvent.Resign());
-            case ConsumerHost host -> {
-                slot.cancelTimer();
-                host.untold().fail(GroupSlot.elsewhere(slot.groupId()));
-            }
+            case ConsumerHost host -> host.untold().fail(elsewhere(slot.id()));
         }
     }
 
-    // ---- slots ----
-
-    /// The group as this node coordinates it now.
-    ///
-    /// @throws NotCoordinatorException another node does
-    GroupSlot slot(String groupId) {
-        var known = slots.get(groupId);
-        if (known != null) {
-            resignIfElsewhere(known);
-        }
-        int epoch = seats.epochOf(groupId);
-        if (epoch == Seats.NOT_HERE) {
-            throw GroupSlot.elsewhere(groupId);
-        }
-        return slots.computeIfAbsent(groupId, id -> new GroupSlot(saved(id), epoch));
+    @Override
+    public RuntimeException elsewhere(String groupId) {
+        return GroupSlot.elsewhere(groupId);
     }
 
-    /// Likewise, for somebody of the classic protocol who joins: a group without members becomes
-    /// one of that kind. Not before the store knows that it has none, or they would be back when
-    /// the group is read again.
+    // ---- kinds of groups ----
+
+    /// The group for somebody of the classic protocol who joins: one without members becomes one of
+    /// that kind. Not before the store knows that it has none, or they would be back when the group
+    /// is read again.
     private GroupSlot slotToJoin(String groupId) {
-        var slot = slot(groupId);
+        var slot = slots.get(groupId);
         return slot.group instanceof ConsumerHost host && host.isEmpty() && slot.isSaved()
                 ? replace(slot, classicSuccessor(host))
                 : slot;
@@ -292,10 +252,7 @@ final class GroupTable implements Executor {
 
     /// Puts a group of the other kind in the place of one.
     GroupSlot replace(GroupSlot slot, Group successor) {
-        slot.cancelTimer();
-        var fresh = new GroupSlot(successor, slot.coordinatorEpoch);
-        slots.put(slot.groupId(), fresh);
-        return fresh;
+        return slots.replace(slot, new GroupSlot(successor, slot.coordinatorEpoch()));
     }
 
     /// A group without members, whose generations go on from the epochs of the one before.
@@ -341,38 +298,12 @@ final class GroupTable implements Executor {
 
     /// Somebody is or was a member, or offsets are committed.
     boolean exists(GroupSlot slot) {
-        var groupId = slot.groupId();
+        var groupId = slot.id();
         return slot.group.generation() > 0
                 || !slot.group.isIdle()
-                || slot.inFlight.get() > 0
+                || slot.hasCommandsInFlight()
                 || store.image().group(groupId) != null
                 || store.image().consumerGroup(groupId) != null
                 || !store.offsets().all(groupId).isEmpty();
-    }
-
-    /// After every step: lets go of a group that the store knows as well, and otherwise sees to it
-    /// that it is woken in time.
-    void settle(GroupSlot slot) {
-        boolean over = slot.group.isDead();
-        if (over || (slot.storeIsLevel() && slot.group.isIdle())) {
-            slot.cancelTimer();
-            if (slot.storeIsLevel()) {
-                slots.remove(slot.groupId(), slot);
-            }
-        } else if (slot.group.wakeAtMs() < slot.timerAtMs) {
-            slot.cancelTimer();
-            slot.timerAtMs = slot.group.wakeAtMs();
-            long delayMs = Math.max(0, slot.timerAtMs - nowMs.getAsLong());
-            slot.timer = schedule(delayMs, () -> onTimer(slot));
-        }
-    }
-
-    private void onTimer(GroupSlot slot) {
-        slot.timer = null;
-        slot.timerAtMs = Long.MAX_VALUE;
-        switch (slot.group) {
-            case ClassicGroup group -> step(slot, group, new GroupEvent.Tick());
-            case ConsumerHost host -> consumers.expire(slot, host);
-        }
     }
 }

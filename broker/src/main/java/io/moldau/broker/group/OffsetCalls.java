@@ -1,6 +1,8 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.coordinator.Commands;
 import io.moldau.broker.coordinator.Seats;
+import io.moldau.broker.coordinator.Slots;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
@@ -23,12 +25,19 @@ final class OffsetCalls {
     private static final Logger LOGGER = LoggerFactory.getLogger(OffsetCalls.class);
 
     private final GroupTable table;
-    private final Commands commands;
+    private final Slots<GroupSlot> slots;
+    private final Commands<GroupSlot> commands;
     private final Seats seats;
     private final MetadataStore store;
 
-    OffsetCalls(GroupTable table, Commands commands, Seats seats, MetadataStore store) {
+    OffsetCalls(
+            GroupTable table,
+            Slots<GroupSlot> slots,
+            Commands<GroupSlot> commands,
+            Seats seats,
+            MetadataStore store) {
         this.table = table;
+        this.slots = slots;
         this.commands = commands;
         this.seats = seats;
         this.store = store;
@@ -43,17 +52,17 @@ final class OffsetCalls {
             Optional<String> instanceId,
             int generation,
             Errors groupMissing) {
-        var slot = table.slot(commit.group());
+        var slot = slots.get(commit.group());
         var error =
                 generation >= 0 && !table.exists(slot)
                         ? groupMissing
                         : slot.group.admitCommit(
                                 commit, memberId, instanceId, generation, table.nowMs());
         if (error != Errors.NONE) {
-            table.settle(slot);
+            slots.settle(slot);
             return refused(slot, error);
         }
-        return submit(slot, inNameOf(slot, commit));
+        return commands.pass(slot, inNameOf(slot, commit));
     }
 
     /// See [GroupCoordinator#commitInTransaction].
@@ -63,7 +72,7 @@ final class OffsetCalls {
             Optional<String> instanceId,
             int generation,
             Function<CommitOffsets, MetadataCommand> form) {
-        var slot = table.slot(commit.group());
+        var slot = slots.get(commit.group());
         boolean inNobodysName = generation < 0 && memberId.isEmpty() && instanceId.isEmpty();
         var error = Errors.NONE;
         if (!inNobodysName) {
@@ -74,20 +83,10 @@ final class OffsetCalls {
                             : Errors.ILLEGAL_GENERATION;
         }
         if (error != Errors.NONE) {
-            table.settle(slot);
+            slots.settle(slot);
             return refused(slot, error);
         }
-        return submit(slot, form.apply(inNameOf(slot, commit)));
-    }
-
-    private CompletableFuture<Outcome> submit(GroupSlot slot, MetadataCommand commit) {
-        // Many commits come; none of them wakes another thread to note that it is through.
-        slot.inFlight.incrementAndGet();
-        return store.submit(commit)
-                .handle((outcome, failure) -> {
-                    slot.inFlight.decrementAndGet();
-                    return failure == null ? outcome : Commands.notReplicated(slot, failure);
-                });
+        return commands.pass(slot, form.apply(inNameOf(slot, commit)));
     }
 
     private static CommitOffsets inNameOf(GroupSlot slot, CommitOffsets commit) {
@@ -96,17 +95,17 @@ final class OffsetCalls {
                 commit.commitTimestampMs(),
                 commit.expireTimestampMs(),
                 commit.topics(),
-                slot.coordinatorEpoch);
+                slot.coordinatorEpoch());
     }
 
     /// Forgets offsets by an operator's wish. Topics that the members read are refused.
     ///
     /// @return the error by topic, or the one that holds for the whole call under `""`
     CompletableFuture<Map<String, Errors>> delete(String groupId, List<TopicPartitions> topics) {
-        var slot = table.slot(groupId);
+        var slot = slots.get(groupId);
         var error = table.exists(slot) ? slot.group.admitOffsetDelete() : Errors.GROUP_ID_NOT_FOUND;
         if (error != Errors.NONE) {
-            table.settle(slot);
+            slots.settle(slot);
             return CompletableFuture.completedFuture(Map.of("", error));
         }
         var errors = new HashMap<String, Errors>();
@@ -120,10 +119,10 @@ final class OffsetCalls {
             }
         }
         if (allowed.isEmpty()) {
-            table.settle(slot);
+            slots.settle(slot);
             return CompletableFuture.completedFuture(errors);
         }
-        return commands.delete(slot, new DeleteOffsets(groupId, allowed, slot.coordinatorEpoch))
+        return commands.submit(slot, new DeleteOffsets(groupId, allowed, slot.coordinatorEpoch()))
                 .thenApply(outcome ->
                         outcome instanceof Outcome.Refused(var refusal, _)
                                 ? Map.of("", refusal)
@@ -135,7 +134,7 @@ final class OffsetCalls {
         if (!seats.isHere(groupId)) {
             return;
         }
-        var slot = table.slot(groupId);
+        var slot = slots.get(groupId);
         if (!slot.storeIsLevel()) {
             // A commit that is under way may renew what looks expired. And before members go from
             // the store, what they committed does not.
@@ -155,20 +154,20 @@ final class OffsetCalls {
         } else if (count > 0) {
             Commands.watch(
                     slot,
-                    commands.delete(
-                            slot, new DeleteOffsets(groupId, expired, slot.coordinatorEpoch)));
+                    commands.submit(
+                            slot, new DeleteOffsets(groupId, expired, slot.coordinatorEpoch())));
             LOGGER.atInfo()
                     .addKeyValue("group", groupId)
                     .addKeyValue("offsets", count)
                     .log("offsets expired");
         }
-        table.settle(slot);
+        slots.settle(slot);
     }
 
     /// A commit that is not even sent.
     private CompletableFuture<Outcome> refused(GroupSlot slot, Errors error) {
         return GroupAnswer.sendsAway(error)
-                ? seats.stillHolds(slot.groupId(), slot.coordinatorEpoch)
+                ? seats.stillHolds(slot.id(), slot.coordinatorEpoch())
                         .thenApply(isHere -> refusal(isHere ? error : Errors.NOT_COORDINATOR))
                 : CompletableFuture.completedFuture(refusal(error));
     }

@@ -187,7 +187,9 @@ public final class Shard implements Executor, AutoCloseable {
         return tasks.isEmpty() && looks.isEmpty();
     }
 
-    private void perform(Runnable task) {
+    /// Runs `task` on the calling thread. What it throws goes where it would from the shard's own:
+    /// into the log, or to whoever drives.
+    public void perform(Runnable task) {
         if (driven) {
             task.run();
         } else {

@@ -1,9 +1,9 @@
 package io.moldau.broker.txn;
 
+import io.moldau.broker.coordinator.Strand;
 import io.moldau.broker.partition.Lookup;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Partitions;
-import io.moldau.broker.shard.Shard;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
@@ -34,7 +34,7 @@ final class Markers {
 
     private final Partitions partitions;
     private final MetadataStore metadata;
-    private final Shard shard;
+    private final Strand strand;
 
     /// Those that are being written, or of which the metadata has yet to hear.
     private final Set<Marker> underWay = ConcurrentHashMap.newKeySet();
@@ -43,11 +43,11 @@ final class Markers {
     private final AtomicBoolean telling = new AtomicBoolean();
     private final AtomicBoolean toBeTold = new AtomicBoolean();
 
-    /// @param shard for what is to be done at its time
-    Markers(Partitions partitions, MetadataStore metadata, Shard shard) {
+    /// @param strand for what is to be done at its time
+    Markers(Partitions partitions, MetadataStore metadata, Strand strand) {
         this.partitions = partitions;
         this.metadata = metadata;
-        this.shard = shard;
+        this.strand = strand;
     }
 
     /// Begins with whatever is left to do here and not under way.
@@ -101,7 +101,7 @@ final class Markers {
 
     private void tellLater() {
         if (toBeTold.compareAndSet(false, true)) {
-            shard.schedule(
+            strand.schedule(
                     TOLD_TOGETHER_MS,
                     () -> {
                         toBeTold.set(false);

@@ -1,6 +1,7 @@
 package io.moldau.broker.txn;
 
 import io.moldau.broker.coordinator.Seats;
+import io.moldau.broker.coordinator.Strand;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
@@ -55,7 +56,7 @@ public final class TransactionCoordinator implements ImageListener {
     private final Partitions partitions;
     private final Markers markers;
     private final Supplier<TransactionLimits> limits;
-    private final Shard shard;
+    private final Strand strand;
     private final Clock clock;
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
 
@@ -73,18 +74,18 @@ public final class TransactionCoordinator implements ImageListener {
         seats.open(); // At once: what is asked from here holds by its producer's epoch alone.
         this.metadata = metadata;
         this.partitions = partitions;
-        this.markers = new Markers(partitions, metadata, shard);
+        this.strand = new Strand(shard);
+        this.markers = new Markers(partitions, metadata, strand);
         this.limits = limits;
-        this.shard = shard;
         this.clock = clock;
     }
 
     /// Begins to look after what nobody asks for.
     public void start() {
-        shard.repeat(() -> AGAIN_MS, () -> markers.look(metadata.image()));
-        shard.repeat(() -> AGAIN_MS, this::tellOfUnheard);
-        shard.repeat(() -> limits.get().overdueEveryMs(), () -> abortOverdue(clock.wallMs()));
-        shard.repeat(() -> limits.get().idleEveryMs(), this::forgetIdle);
+        strand.repeat(() -> AGAIN_MS, () -> markers.look(metadata.image()));
+        strand.repeat(() -> AGAIN_MS, this::tellOfUnheard);
+        strand.repeat(() -> limits.get().overdueEveryMs(), () -> abortOverdue(clock.wallMs()));
+        strand.repeat(() -> limits.get().idleEveryMs(), this::forgetIdle);
     }
 
     /// To be told of every image, after [Partitions] was.
@@ -244,7 +245,7 @@ public final class TransactionCoordinator implements ImageListener {
         if (condition.test(now.get())) { // Just now.
             waiter.holds().complete(true);
         }
-        shard.schedule(msMax, () -> waiter.holds().complete(false));
+        strand.schedule(msMax, () -> waiter.holds().complete(false));
         return waiter.holds().whenComplete((_, _) -> waiting.remove(waiter));
     }
 

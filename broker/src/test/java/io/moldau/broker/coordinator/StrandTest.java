@@ -1,26 +1,30 @@
 package io.moldau.broker.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-import java.util.ArrayDeque;
+import io.moldau.broker.shard.Shard;
+import io.moldau.broker.shard.Shards;
+import io.moldau.env.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class SerialTest {
+class StrandTest {
+    private final Shard shard = Shards.driven(1, "test", Clock.system()).of(0);
+
     @Test
     void runsATaskOnTheThreadThatBringsIt() {
         // given
-        var serial = new Serial(Runnable::run);
+        var strand = new Strand(shard);
         var ran = new ArrayList<Thread>();
 
         // when
-        serial.execute(() -> ran.add(Thread.currentThread()));
+        strand.execute(() -> ran.add(Thread.currentThread()));
 
         // then
         assertThat(ran).containsExactly(Thread.currentThread());
@@ -29,12 +33,12 @@ class SerialTest {
     @Test
     void runsWhatATaskBringsAfterTheTask() {
         // given
-        var serial = new Serial(Runnable::run);
+        var strand = new Strand(shard);
         var order = new ArrayList<String>();
 
         // when
-        serial.execute(() -> {
-            serial.execute(() -> order.add("inner"));
+        strand.execute(() -> {
+            strand.execute(() -> order.add("inner"));
             order.add("outer");
         });
 
@@ -43,19 +47,16 @@ class SerialTest {
     }
 
     @Test
-    void handsTheRestToItsReliefWhenThereIsMuch() {
+    void handsTheRestToItsShardWhenThereIsMuch() {
         // given
-        Queue<Runnable> relief = new ArrayDeque<>();
-        var serial = new Serial(relief::add);
+        var strand = new Strand(shard);
         var done = new ArrayList<Integer>();
 
         // when
-        serial.execute(
-                () -> IntStream.range(0, 100).forEach(i -> serial.execute(() -> done.add(i))));
+        strand.execute(
+                () -> IntStream.range(0, 100).forEach(i -> strand.execute(() -> done.add(i))));
         int before = done.size();
-        while (!relief.isEmpty()) {
-            relief.remove().run();
-        }
+        shard.runDue();
 
         // then
         assertThat(before).isLessThan(100);
@@ -65,26 +66,43 @@ class SerialTest {
     @Test
     void goesOnAfterATaskThatThrows() {
         // given
-        var serial = new Serial(Runnable::run);
+        var strand = new Strand(shard);
         var done = new ArrayList<String>();
-        serial.execute(() -> {
+        strand.execute(() -> {
             throw new UnsatisfiedLinkError("planted");
         });
 
         // when
-        serial.execute(() -> done.add("next"));
+        strand.execute(() -> done.add("next"));
 
         // then
         assertThat(done).containsExactly("next");
     }
 
+    /// Or the simulation would not hear of a coordinator's timer that fails.
+    @Test
+    void letsWhoDrivesItsShardHaveWhatATaskThrows() {
+        // given
+        var planted = new IllegalStateException("planted");
+        new Strand(shard)
+                .executeLater(() -> {
+                    throw planted;
+                });
+
+        // when
+        var thrown = catchThrowable(shard::runDue);
+
+        // then
+        assertThat(thrown).isSameAs(planted);
+    }
+
     /// The list and the sum have no lock of their own: two tasks at once would lose some.
     @Test
     void neverRunsTwoTasksAtOnce() {
-        try (var relief = Executors.newSingleThreadExecutor();
+        try (var shards = Shards.start(1, "test", Clock.system());
                 var callers = Executors.newFixedThreadPool(4)) {
             // given
-            var serial = new Serial(relief);
+            var strand = new Strand(shards.of(0));
             long[] sum = new long[1];
             List<CompletableFuture<Void>> done = new ArrayList<>();
 
@@ -94,13 +112,13 @@ class SerialTest {
                         CompletableFuture.runAsync(
                                 () ->
                                         IntStream.range(0, 5_000)
-                                                .forEach(_ -> serial.execute(() -> sum[0]++)),
+                                                .forEach(_ -> strand.execute(() -> sum[0]++)),
                                 callers));
             }
             CompletableFuture.allOf(done.toArray(CompletableFuture[]::new))
                     .orTimeout(20, TimeUnit.SECONDS)
                     .join();
-            var total = CompletableFuture.supplyAsync(() -> sum[0], serial);
+            var total = CompletableFuture.supplyAsync(() -> sum[0], strand);
 
             // then
             assertThat(total.orTimeout(20, TimeUnit.SECONDS).join()).isEqualTo(20_000);
