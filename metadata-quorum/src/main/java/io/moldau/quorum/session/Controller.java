@@ -65,11 +65,13 @@ public final class Controller implements SessionHost, AutoCloseable {
     /// The host's end of one session.
     private final class Visit implements Handle {
         private final long number;
+        private final int visitor;
         private final SessionClient client;
         private int waiting = NOT_BEGUN;
 
-        private Visit(long number, SessionClient client) {
+        private Visit(long number, int visitor, SessionClient client) {
             this.number = number;
+            this.visitor = visitor;
             this.client = client;
         }
 
@@ -93,6 +95,7 @@ public final class Controller implements SessionHost, AutoCloseable {
             run(() -> {
                 if (visits.remove(number) != null) {
                     step(new ControllerEvent.SessionBroken(number));
+                    LOGGER.atInfo().addKeyValue("node", visitor).log("a node's session ended");
                 }
             });
         }
@@ -148,7 +151,7 @@ public final class Controller implements SessionHost, AutoCloseable {
 
     @Override
     public Handle open(Hello hello, SessionClient client) {
-        var visit = new Visit(lastSession.incrementAndGet(), client);
+        var visit = new Visit(lastSession.incrementAndGet(), hello.nodeId(), client);
         run(() -> {
             if (core == null) {
                 client.ended(SessionEnd.NOT_CONTROLLER);
