@@ -7,11 +7,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
 import java.security.Security;
 import java.util.Map;
 import java.util.Optional;
@@ -34,9 +29,6 @@ public final class PeerChannels implements AutoCloseable {
     /// Where the way is cut, the kernel asks again after one second, two, four, eight: a cut that
     /// is mended would go unnoticed for as long as it had lasted.
     private static final int DIAL_TIMEOUT_MS = 1_000;
-
-    /// The kernel asks a second time after a second, and gives up no earlier.
-    private static final int KERNEL_ASKS_MS = 900;
 
     /// gRPC takes nothing shorter. It ends connections whose other end vanished without a word.
     private static final long KEEP_ALIVE_MS = 10_000;
@@ -170,31 +162,9 @@ public final class PeerChannels implements AutoCloseable {
     ///
     /// @param timeoutMs how long to wait before it counts as silent
     public CompletableFuture<Probe> probe(PeerAddress address, long timeoutMs) {
-        var result = new CompletableFuture<Probe>();
-        handlers.execute(() -> result.complete(dial(address, timeoutMs)));
-        return result.completeOnTimeout(Probe.SILENT, timeoutMs, TimeUnit.MILLISECONDS);
-    }
-
-    /// By a plain socket, whose exceptions tell a refusal from silence. Only the kernel's own
-    /// giving up looks like a refusal, and comes later than this waits.
-    private Probe dial(PeerAddress address, long timeoutMs) {
-        var target = new InetSocketAddress(address.host(), address.port());
-        if (target.isUnresolved() || closed) {
-            return Probe.SILENT;
-        }
-        try (var socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(target, (int) Math.min(timeoutMs, KERNEL_ASKS_MS));
-            return isToItself(socket) ? Probe.REFUSED : Probe.ANSWERED;
-        } catch (ConnectException refused) {
-            return Probe.REFUSED;
-        } catch (IOException silent) {
-            return Probe.SILENT;
-        }
-    }
-
-    /// Where nobody listens, the port may by chance be lent to the very connection that dials it.
-    private static boolean isToItself(Socket dialled) {
-        return dialled.getLocalSocketAddress().equals(dialled.getRemoteSocketAddress());
+        return closed
+                ? CompletableFuture.completedFuture(Probe.SILENT)
+                : Probing.of(address, timeoutMs, handlers);
     }
 
     /// Cuts every connection; calls under way fail as UNAVAILABLE.

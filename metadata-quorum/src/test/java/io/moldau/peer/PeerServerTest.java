@@ -25,6 +25,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -157,6 +158,26 @@ class PeerServerTest {
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> dialling.probe(address, 200).join() == Probe.SILENT);
         }
+    }
+
+    /// As when a dial meets a process in the moment of its death.
+    @Test
+    void findsAProcessGoneThatLeftTheFirstDialWithoutAnAnswer() throws Exception {
+        // given
+        var dialling = dialling(Optional.empty());
+        CompletableFuture<Probe> probe;
+        try (var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var address = new PeerAddress("127.0.0.1", full.getLocalPort());
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() -> dialling.probe(address, 200).join() == Probe.SILENT);
+            probe = dialling.probe(address, 5000);
+            dialling.probe(address, 50).join(); // By its end the first dial is under way.
+
+            // when: the port closes
+        }
+
+        // then
+        assertThat(probe.join()).isEqualTo(Probe.REFUSED);
     }
 
     @Test
