@@ -150,12 +150,14 @@ public final class GroupLoad {
         }
     }
 
-    /// Whether all are in one epoch, and each partition is with somebody.
+    /// Whether all are in one epoch, each has its share, and each partition is with somebody. The
+    /// epoch alone does not tell: who comes between two assignments gets it, and no partitions.
     private boolean isSettled(Deque<BareMember> members) {
         int epoch = members.getFirst().epoch();
+        int share = partitionCount / members.size();
         int owned = 0;
         for (var member : members) {
-            if (member.epoch() != epoch || epoch == 0) {
+            if (member.epoch() != epoch || epoch == 0 || member.ownedCount() < share) {
                 return false;
             }
             owned += member.ownedCount();

@@ -21,9 +21,10 @@ import org.apache.kafka.common.Uuid;
 /// Arguments, each `name=value`: `bootstrap` (127.0.0.1:9092); `protocol` (consumer) of the
 /// members; `readers` (3) that stay; `partitions` (24); `rounds` (10) of one that joins, one that
 /// leaves and one that dies; `between.ms` (2000), from one change to the next; `rate.ms` (5), from
-/// one record of a partition to its next; `poll.ms` (100), how long a poll waits; `warm.rounds`
-/// (3), which come before and do not count; `changes` (true), where false lets the same time pass
-/// with nobody coming or going, and so shows what client and machine cause by themselves.
+/// one record of a partition to its next; `poll.ms` (100), how long a poll waits;
+/// `retry.backoff.ms` (100) of the members; `warm.rounds` (3), which come before and do not count;
+/// `changes` (true), where false lets the same time pass with nobody coming or going, and so shows
+/// what client and machine cause by themselves.
 public final class GroupPauses {
     private static final int TOLD = 5;
     private static final int CHANGES_IN_A_ROUND = 4;
@@ -99,6 +100,7 @@ public final class GroupPauses {
         settings.put("bootstrap.servers", options.bootstrap());
         settings.put("group.id", GROUP);
         settings.put("group.protocol", protocol);
+        settings.put("retry.backoff.ms", options.text("retry.backoff.ms", "100"));
         if (protocol.equals("classic")) {
             settings.put("heartbeat.interval.ms", "1000"); // As the broker asks the others to.
         }
