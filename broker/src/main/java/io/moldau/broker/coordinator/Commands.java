@@ -96,7 +96,7 @@ public final class Commands<S extends Slot> {
     private static Outcome notReplicated(Slot slot, Throwable failure) {
         LOGGER.atWarn()
                 .addKeyValue("id", slot.id())
-                .setCause(failure)
+                .addKeyValue("reason", failure.toString())
                 .log("coordinator's command failed");
         return new Outcome.Refused(
                 Errors.COORDINATOR_NOT_AVAILABLE, "The command could not be replicated.");
