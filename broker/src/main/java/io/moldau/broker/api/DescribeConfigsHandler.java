@@ -125,9 +125,11 @@ public final class DescribeConfigsHandler
     }
 
     /// The broker's settings for groups of KIP-848 have `group.` in front of the group's own name.
-    private Optional<String> ofAllGroups(String name) {
+    private Optional<ConfigEntry> ofAllGroups(String name) {
         return name.startsWith("consumer.")
-                ? Optional.of(Integer.toString(settings.get().getInt("group." + name)))
+                ? settings.get().describeBroker().stream()
+                        .filter(entry -> entry.name().equals("group." + name))
+                        .findFirst()
                 : Optional.empty();
     }
 

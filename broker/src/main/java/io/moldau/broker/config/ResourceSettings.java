@@ -217,22 +217,22 @@ public final class ResourceSettings {
 
     /// @param ofBroker what holds for all resources, by the name of the setting
     public List<ConfigEntry> describe(
-            Map<String, String> overrides, Function<String, Optional<String>> ofBroker) {
+            Map<String, String> overrides, Function<String, Optional<ConfigEntry>> ofBroker) {
         var entries = new ArrayList<ConfigEntry>();
         for (var setting : settings.values()) {
             var own = Optional.ofNullable(overrides.get(setting.name()));
-            var from = own.isPresent() ? source : ConfigSource.DEFAULT_CONFIG;
-            var value = own.or(() -> ofBroker.apply(setting.name())).or(setting::defaultValue);
+            var synonyms = new ArrayList<ConfigEntry.Synonym>();
+            own.ifPresent(_ -> synonyms.add(new ConfigEntry.Synonym(setting.name(), own, source)));
+            ofBroker.apply(setting.name()).ifPresent(entry -> synonyms.addAll(entry.synonyms()));
+            var inForce = synonyms.stream().findFirst();
             entries.add(
                     new ConfigEntry(
                             setting.name(),
-                            value,
-                            from,
+                            inForce.flatMap(ConfigEntry.Synonym::value).or(setting::defaultValue),
+                            inForce.map(ConfigEntry.Synonym::source)
+                                    .orElse(ConfigSource.DEFAULT_CONFIG),
                             ConfigType.valueOf(setting.type().name()),
-                            own.isPresent()
-                                    ? List.of(
-                                            new ConfigEntry.Synonym(setting.name(), value, source))
-                                    : List.of(),
+                            List.copyOf(synonyms),
                             setting.documentation(),
                             false,
                             false));

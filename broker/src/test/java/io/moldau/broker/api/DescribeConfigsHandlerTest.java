@@ -67,6 +67,25 @@ class DescribeConfigsHandlerTest extends SettingsRig {
     }
 
     @Test
+    void aSettingOfAGroupTellsWhichOneOfTheNodeItReplaces() {
+        // given
+        var group = new ConfigResource(ConfigResource.Type.GROUP, "g");
+        set(group, "consumer.session.timeout.ms", "50000");
+
+        // when
+        var told = describe(group).configs();
+
+        // then
+        assertThat(told)
+                .filteredOn(entry -> entry.name().equals("consumer.session.timeout.ms"))
+                .flatExtracting(entry -> entry.synonyms())
+                .extracting(synonym -> synonym.name() + "=" + synonym.value())
+                .containsExactly(
+                        "consumer.session.timeout.ms=50000",
+                        "group.consumer.session.timeout.ms=45000");
+    }
+
+    @Test
     void everySettingIsDocumented() {
         // given
         rig.store.withTopic("t", 1);

@@ -258,7 +258,7 @@ final class IntendedDifferences {
                     because("Settings that have no effect yet have no default of the node's.")
                             .rule(
                                     "DescribeConfigs",
-                                    ".*synonyms.log\\..*|results\\[32/.*synonyms.*",
+                                    ".*synonyms.log\\..*|results\\[32/(?!.*consumer\\.).*synonyms.*",
                                     SOMETHING,
                                     NOTHING),
                     because("A node's settings and loggers are its own; `settings.md` has them.")
