@@ -9,6 +9,7 @@ import io.moldau.chaos.load.Producers;
 import io.moldau.chaos.load.Records;
 import io.moldau.chaos.load.SteadyGroup;
 import io.moldau.chaos.released.ReleasedVersion;
+import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.Authority;
 import io.moldau.chaos.run.LatinDigits;
@@ -86,7 +87,7 @@ class ClosedNodeByNodeIT {
                         "User:admin");
         var shop = authority.login("shop", "shops-own");
         var admin = authority.login("admin", "admins-own");
-        var version = ReleasedVersion.beside("closed");
+        var version = ReleasedVersion.beside("closed", Release.LAST);
         version.runs(Version.RELEASED);
         try (var nodes = new LocalNodes(folder)) {
             nodes.startReleased(version.executable(), OPEN);

@@ -9,6 +9,7 @@ import io.moldau.chaos.load.Producers;
 import io.moldau.chaos.load.SteadyGroup;
 import io.moldau.chaos.load.Transactor;
 import io.moldau.chaos.released.ReleasedVersion;
+import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.Topics;
 import java.time.Duration;
@@ -16,20 +17,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// A cluster of the released version is upgraded node by node while clients are at work, taken
-/// back, upgraded again and finalized.
+/// A cluster of a released version is upgraded node by node while clients are at work, taken back,
+/// upgraded again and finalized.
 class UpgradeIT {
     private static final int PARTITIONS = 6;
     private static final int MEMBERS = 2;
     private static final String TRANSFERS = "transfers";
     private static final Duration RECOVERS = Duration.ofMinutes(2);
 
-    @Test
-    void failsNoSendAndMovesNoPartitionOfAGroup() throws Exception {
+    @ParameterizedTest(name = "from the {0} release")
+    @EnumSource
+    void failsNoSendAndMovesNoPartitionOfAGroup(Release release) throws Exception {
         // given
-        var versions = ReleasedVersion.beside("upgrade");
+        var versions = ReleasedVersion.beside("upgrade-" + release, release);
         versions.runs(Version.RELEASED);
         try (var cluster = LedgerCluster.start(versions.cluster(3), PARTITIONS)) {
             Topics.create(
@@ -44,6 +47,9 @@ class UpgradeIT {
                             new SteadyGroup(
                                     cluster.bootstrap(), "readers", LedgerCluster.TOPIC, MEMBERS)) {
                 producers.start(2);
+                if (release != Release.FIRST) {
+                    transactor.start();
+                }
                 await().atMost(RECOVERS)
                         .until(() ->
                                 group.ownedPartitions().size() == PARTITIONS
@@ -63,6 +69,9 @@ class UpgradeIT {
                     }
                 }
                 cluster.view().finishUpgrade();
+                if (!transactor.isStarted()) {
+                    transactor.start();
+                }
                 awaitProgress(producers, transactor, group);
                 restart(1, cluster); // What it keeps and says has another form now.
                 awaitProgress(producers, transactor, group);
@@ -106,7 +115,8 @@ class UpgradeIT {
                 .atMost(RECOVERS)
                 .until(() ->
                         producers.allAcknowledgedSince(now)
-                                && transactor.committedCount() > transactions + 1
+                                && (!transactor.isStarted()
+                                        || transactor.committedCount() > transactions + 1)
                                 && group.commitCount() > commits + MEMBERS);
     }
 }

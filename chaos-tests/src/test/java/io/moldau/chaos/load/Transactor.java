@@ -38,7 +38,15 @@ public final class Transactor implements AutoCloseable {
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.partitions = partitions;
-        this.thread = Thread.ofPlatform().name("transactor").start(this::run);
+        this.thread = Thread.ofPlatform().name("transactor").unstarted(this::run);
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    public boolean isStarted() {
+        return thread.getState() != Thread.State.NEW;
     }
 
     private void run() {

@@ -7,19 +7,31 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Locale;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/// The released version and today's behind one executable, so that a node can be started with
-/// either on the same data.
+/// A released version and today's behind one executable, so that a node can be started with either
+/// on the same data.
 ///
 /// What was released is kept as the classes of its own modules; the libraries are those of today's
 /// executable.
 public final class ReleasedVersion {
-    private static final String CLASSES = "moldau-0.1.0.jar";
+    private static final String CLASSES = "released.jar";
 
     private final Path folder;
+
+    /// Those whose classes are kept.
+    public enum Release {
+        /// Commit e2bd9eb: feature level 1, no transactions.
+        FIRST,
+        LAST;
+
+        private String resource() {
+            return "/released/%s.jar.zst".formatted(name().toLowerCase(Locale.ROOT));
+        }
+    }
 
     /// Which of the two the next start runs.
     public enum Version {
@@ -32,11 +44,10 @@ public final class ReleasedVersion {
     }
 
     /// @param name of the test's folder
-    public static ReleasedVersion beside(String name) throws IOException {
+    public static ReleasedVersion beside(String name, Release release) throws IOException {
         var folder = Files.createDirectories(Acceptance.work().resolve(name + "-versions"));
         var classes = folder.resolve(CLASSES);
-        try (var packed =
-                        ReleasedVersion.class.getResourceAsStream("/released/" + CLASSES + ".zst");
+        try (var packed = ReleasedVersion.class.getResourceAsStream(release.resource());
                 var jar =
                         Compression.zstd()
                                 .build()
