@@ -277,6 +277,7 @@ public final class BrokerNode implements AutoCloseable {
                 DiskWatch.start(
                         directories.watched(),
                         clock,
+                        () -> partitions.image().nodes().size() <= 1,
                         directory -> {
                             partitions.onDisk(directory);
                             directories.fatal(directory).ifPresent(failure::complete);

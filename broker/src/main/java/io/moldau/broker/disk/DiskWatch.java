@@ -7,6 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,17 +17,20 @@ public final class DiskWatch implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskWatch.class);
     private static final long LOOK_MS = 1_000;
 
-    /// A node that is tried for a moment does not write for its reserve.
+    /// A node that is tried for a moment does not write for its reserve. One of several does at
+    /// once: others go on deciding, and it has to write that down.
     private static final long RESERVE_AFTER_MS = 15_000;
 
     private final Clock clock;
+    private final BooleanSupplier alone;
     private final Consumer<DataDir> changed;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("disk-watch").daemon(true).factory());
     private final long beganMs;
 
-    private DiskWatch(Clock clock, Consumer<DataDir> changed) {
+    private DiskWatch(Clock clock, BooleanSupplier alone, Consumer<DataDir> changed) {
+        this.alone = alone;
         this.clock = clock;
         this.changed = changed;
         this.beganMs = nowMs();
@@ -36,15 +40,20 @@ public final class DiskWatch implements AutoCloseable {
     ///   before
     public static DiskWatch start(
             List<DataDir> directories, Clock clock, Consumer<DataDir> changed) {
-        return start(directories, clock, changed, () -> {});
+        return start(directories, clock, () -> true, changed, () -> {});
     }
 
     /// Looks after the directories, and after something else at the same intervals.
     ///
+    /// @param alone whether the cluster has no other node
     /// @param also looked after at the same intervals
     public static DiskWatch start(
-            List<DataDir> directories, Clock clock, Consumer<DataDir> changed, Runnable also) {
-        var watch = new DiskWatch(clock, changed);
+            List<DataDir> directories,
+            Clock clock,
+            BooleanSupplier alone,
+            Consumer<DataDir> changed,
+            Runnable also) {
+        var watch = new DiskWatch(clock, alone, changed);
         for (var directory : directories) {
             directory.onHurry(() -> watch.soon(directory));
         }
@@ -83,7 +92,7 @@ public final class DiskWatch implements AutoCloseable {
                 tell(directory);
                 changed.accept(directory);
             }
-            if (nowMs - beganMs >= RESERVE_AFTER_MS) {
+            if (nowMs - beganMs >= RESERVE_AFTER_MS || !alone.getAsBoolean()) {
                 directory.holdReserve();
             }
         } catch (RejectedExecutionException stopping) {
