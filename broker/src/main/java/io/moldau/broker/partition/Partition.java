@@ -224,14 +224,15 @@ public final class Partition implements ManagedLog {
 
     /// Opens the log: retention holds for idle partitions too.
     @Override
-    public void maintain() {
+    public boolean maintain() {
         if (awaitsRecovery()) {
-            return;
+            return false;
         }
-        ask(
+        return ask(
                 open -> {
                     long nowMs = context.clock().wallMs();
-                    if (open.maintain(nowMs, highWatermark())) {
+                    boolean went = open.maintain(nowMs, highWatermark());
+                    if (went) {
                         replica.onLogStart();
                     }
                     if (open.flushDue(nowMs)) {
@@ -240,7 +241,7 @@ public final class Partition implements ManagedLog {
                     if (replica.leads()) {
                         appends.endForgottenTransactions();
                     }
-                    return true;
+                    return went;
                 },
                 false);
     }

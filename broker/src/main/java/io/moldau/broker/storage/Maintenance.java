@@ -8,15 +8,20 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What time brings for logs: rolling, retention and flushing. Works through the logs of a shard in
 /// small steps, so that requests pass in between; what data directories need is done beside the
 /// shards.
+///
+/// Segments of a topic grow old together. Giving them up costs a log a few files and syncs, and
+/// many logs at once would take the processors from clients: so a rest follows each such log.
 public final class Maintenance implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Maintenance.class);
     private static final int LOGS_PER_STEP = 16;
+    private static final long REST_MS_MAX = 50;
 
     private final Collection<? extends ManagedLog> logs;
     private final long checkEveryMs;
@@ -57,21 +62,33 @@ public final class Maintenance implements AutoCloseable {
     private void round(Shard shard) {
         var due = new ArrayDeque<ManagedLog>();
         logs.stream().filter(log -> log.shard().equals(shard)).forEach(due::add);
-        step(shard, due);
+        // All rests together delay a round by half an interval at most.
+        long restMs = Math.min(REST_MS_MAX, checkEveryMs / 2 / Math.max(1, due.size()));
+        step(shard, due, restMs);
     }
 
-    private void step(Shard shard, Queue<ManagedLog> due) {
+    private void step(Shard shard, Queue<ManagedLog> due, long restMs) {
         for (int i = 0; i < LOGS_PER_STEP && !stopped; i++) {
             var log = due.poll();
             if (log == null) {
                 shard.schedule(checkEveryMs, () -> round(shard));
                 return;
             }
-            Tasks.runSafely(log::maintain, LOGGER, "maintenance of a log failed");
+            if (maintain(log) && restMs > 0) {
+                shard.schedule(restMs, () -> step(shard, due, restMs));
+                return;
+            }
         }
         if (!stopped) {
-            shard.execute(() -> step(shard, due));
+            shard.execute(() -> step(shard, due, restMs));
         }
+    }
+
+    /// Returns whether segments went.
+    private static boolean maintain(ManagedLog log) {
+        var went = new AtomicBoolean();
+        Tasks.runSafely(() -> went.set(log.maintain()), LOGGER, "maintenance of a log failed");
+        return went.get();
     }
 
     @Override

@@ -27,8 +27,8 @@ public interface ManagedLog {
     /// Records below it are committed; only while the log is open.
     long highWatermark();
 
-    /// Rolls, flushes and deletes what time has come for.
-    void maintain();
+    /// Rolls, flushes and deletes what time has come for. Returns whether segments went.
+    boolean maintain();
 
     /// Some of its bytes are not what was written.
     void onDamage(LogDamage damage);

@@ -29,9 +29,13 @@ final class LogsFixture implements AutoCloseable {
     private static final Uuid TOPIC = new Uuid(7, 11);
     private static final int EPOCH = 0;
 
+    /// Retention has taken segments from a log.
+    record Deletion(Shard shard, long atNanos) {}
+
     final Clock clock = Clock.system();
     final Shards shards = Shards.start(2, "logs", clock);
     final LogStore store;
+    final Collection<Deletion> deletions = new ConcurrentLinkedQueue<>();
     private final Collection<Log> logs = new ConcurrentLinkedQueue<>();
 
     LogsFixture(DataDir directory) {
@@ -120,8 +124,13 @@ final class LogsFixture implements AutoCloseable {
         }
 
         @Override
-        public void maintain() {
-            open.maintain(clock.wallMs(), highWatermark());
+        public boolean maintain() {
+            long nowNanos = clock.monotonicNanos();
+            boolean went = open.maintain(clock.wallMs(), highWatermark());
+            if (went) {
+                deletions.add(new Deletion(shard(), nowNanos));
+            }
+            return went;
         }
 
         @Override

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Gatherers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +117,32 @@ class MaintenanceTest {
 
     private boolean isCheckpoint(Path path) {
         return path.startsWith(root) && path.getFileName().toString().contains("-checkpoint.tmp");
+    }
+
+    @Test
+    void logsWhoseSegmentsGrowOldTogetherGiveThemUpWithRestsInBetween() {
+        // given
+        open();
+        var logs = fixture.create("orders", 8, LogConfig.defaults().with("retention.bytes", "0"));
+        logs.forEach(log -> log.append(LogsFixture.batch("key", "value")));
+        long rarelyMs = Duration.ofMinutes(5).toMillis();
+
+        // when
+        try (var _ =
+                Maintenance.start(
+                        logs, fixture.store, fixture.shards, fixture.clock, rarelyMs, rarelyMs)) {
+            until(() -> fixture.deletions.size() == logs.size());
+        }
+
+        // then
+        var shard = logs.getFirst().shard();
+        var pauses =
+                fixture.deletions.stream()
+                        .filter(deletion -> deletion.shard().equals(shard))
+                        .map(LogsFixture.Deletion::atNanos)
+                        .gather(Gatherers.windowSliding(2))
+                        .map(pair -> Duration.ofNanos(pair.getLast() - pair.getFirst()));
+        assertThat(pauses).isNotEmpty().allMatch(pause -> pause.toMillis() >= 50);
     }
 
     @Test
