@@ -30,10 +30,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 ///
 /// Their controller goes twice while clients are at work, without a word and in order. A node runs
 /// that code for the first time when its clients wait for it, however long it has lived, and
-/// loading and linking it takes longer than the election.
+/// loading and linking it takes longer than the election. The same holds for its first deletion.
 final class ClusterRehearsal {
     private static final int NODES = 3;
     private static final int TRANSACTIONS = 5;
+    private static final String UPKEEP_EVERY_MS = "500";
     private static final Duration POLL = Duration.ofMillis(2);
 
     private final Path folder;
@@ -51,9 +52,11 @@ final class ClusterRehearsal {
         RehearsedLines.produceAndConsume(cluster.brokers(), 0);
         RehearsedLines.run("nodes list -b " + cluster.brokers());
         cluster.transact("rehearsal");
+        cluster.expire("rehearsal");
 
         // What it alone has taken last, it must cut off when it is back.
         var dead = cluster.loseController("death", "1", BrokerNode::vanish);
+        RehearsedLines.run("topics delete rehearsal -b " + cluster.brokers());
         cluster.nodes.add(BrokerNode.start(dead.config(), Clock.system()));
         cluster.loseController("stop", "all", BrokerNode::close);
         cluster.nodes.forEach(BrokerNode::vanish);
@@ -68,7 +71,16 @@ final class ClusterRehearsal {
     }
 
     private CompletableFuture<BrokerNode> start(int index) {
-        var file = Map.of("log.dir", folder.resolve("node-" + index).toString());
+        var file =
+                Map.of(
+                        "log.dir",
+                        folder.resolve("node-" + index).toString(),
+                        "log.retention.check.interval.ms",
+                        UPKEEP_EVERY_MS,
+                        "log.flush.offset.checkpoint.interval.ms",
+                        UPKEEP_EVERY_MS,
+                        "log.segment.delete.delay.ms",
+                        "0");
         var overrides =
                 Map.of(
                         "listeners",
@@ -89,6 +101,12 @@ final class ClusterRehearsal {
         RehearsedLines.run(
                 "topics create %s --partitions %s --replication-factor %s -b %s"
                         .formatted(topic, NODES, NODES, brokers()));
+    }
+
+    /// Its segments go while the play goes on.
+    private void expire(String topic) {
+        RehearsedLines.run(
+                "topics alter %s --config retention.ms=1 -b %s".formatted(topic, brokers()));
     }
 
     private void transact(String topic) {
