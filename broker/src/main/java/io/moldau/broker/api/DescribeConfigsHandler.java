@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -118,19 +120,19 @@ public final class DescribeConfigsHandler
                             .sorted(Map.Entry.comparingByKey())
                             .map(DescribeConfigsHandler::loggerEntry)
                             .toList();
-            case GROUP -> ResourceSettings.GROUP.describe(overrides, this::ofAllGroups);
+            case GROUP -> ResourceSettings.GROUP.describe(overrides, ofAllGroups());
             case CLIENT_METRICS -> ResourceSettings.CLIENT_METRICS.describe(overrides);
             case UNKNOWN -> List.of();
         };
     }
 
     /// The broker's settings for groups of KIP-848 have `group.` in front of the group's own name.
-    private Optional<ConfigEntry> ofAllGroups(String name) {
-        return name.startsWith("consumer.")
-                ? settings.get().describeBroker().stream()
-                        .filter(entry -> entry.name().equals("group." + name))
-                        .findFirst()
-                : Optional.empty();
+    private Function<String, Optional<ConfigEntry>> ofAllGroups() {
+        var ofBroker =
+                settings.get().describeBroker().stream()
+                        .filter(entry -> entry.name().startsWith("group.consumer."))
+                        .collect(Collectors.toMap(ConfigEntry::name, entry -> entry));
+        return name -> Optional.ofNullable(ofBroker.get("group." + name));
     }
 
     private static ConfigEntry loggerEntry(Map.Entry<String, String> logger) {
