@@ -62,7 +62,7 @@ public final class Seats {
 
     /// Completes with whether the node coordinates `id` in that epoch, once it knows all that was
     /// acknowledged to anyone; with false where it cannot learn that.
-    public CompletableFuture<Boolean> stillHolds(String id, int epoch) {
+    CompletableFuture<Boolean> stillHolds(String id, int epoch) {
         return store.barrier().handle((_, unknown) -> unknown == null && epochOf(id) == epoch);
     }
 

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /// What one strand of a coordinator has in memory: takes an id over when it is asked for, wakes it
@@ -49,6 +50,20 @@ public final class Slots<S extends Slot> {
     /// False for one that was let go of.
     public boolean holds(S slot) {
         return slot.equals(slots.get(slot.id()));
+    }
+
+    /// For an answer that no command confirms. A node that has been succeeded, and has not heard of
+    /// it, does not know who has joined since: so it makes sure first that it has the seat.
+    ///
+    /// @return `answer`, on the store's thread; fails with [Protocol#elsewhere] where it has not
+    public <A> CompletableFuture<A> whenHeld(S slot, A answer) {
+        return seats.stillHolds(slot.id(), slot.coordinatorEpoch())
+                .thenApply(isHere -> {
+                    if (isHere) {
+                        return answer;
+                    }
+                    throw protocol.elsewhere(slot.id());
+                });
     }
 
     /// Puts a core of another kind in the place of one.

@@ -1,7 +1,6 @@
 package io.moldau.broker.group;
 
 import io.moldau.broker.coordinator.Commands;
-import io.moldau.broker.coordinator.Seats;
 import io.moldau.broker.coordinator.Slots;
 import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.ConsumerGroup;
@@ -23,7 +22,6 @@ final class ConsumerCalls {
     private final GroupTable table;
     private final Slots<GroupSlot> slots;
     private final GroupSaves saves;
-    private final Seats seats;
     private final Chronicler chronicler;
     private final Supplier<Topics> topics;
 
@@ -31,13 +29,11 @@ final class ConsumerCalls {
             GroupTable table,
             Slots<GroupSlot> slots,
             GroupSaves saves,
-            Seats seats,
             Chronicler chronicler,
             Supplier<Topics> topics) {
         this.table = table;
         this.slots = slots;
         this.saves = saves;
-        this.seats = seats;
         this.chronicler = chronicler;
         this.topics = topics;
     }
@@ -105,7 +101,7 @@ final class ConsumerCalls {
         if (beat.memberEpoch() != Heartbeat.JOINING) {
             var answer = ConsumerHost.isToJoin(groupId, isOfConsumers && table.exists(slot));
             slots.settle(slot);
-            return whenHeld(slot, answer);
+            return slots.whenHeld(slot, answer);
         }
         var upgraded =
                 mayUpgrade
@@ -113,7 +109,7 @@ final class ConsumerCalls {
                         : Optional.<ConsumerGroupImage>empty();
         return upgraded.isPresent()
                 ? upgrade(slot, classic, upgraded.get(), beat)
-                : whenHeld(slot, ConsumerHost.isClassic(groupId));
+                : slots.whenHeld(slot, ConsumerHost.isClassic(groupId));
     }
 
     /// Members of a classic group go on in one of KIP-848, in which they are served as well.
@@ -155,7 +151,7 @@ final class ConsumerCalls {
         boolean givesAgain = gives(answer, beat) && host.group.isSaved(beat.memberId());
         var told =
                 GroupAnswer.sendsAway(answer.error()) || givesAgain
-                        ? whenHeld(slot, answer)
+                        ? slots.whenHeld(slot, answer)
                         : host.whenSaved(List.of(beat.memberId()), answer);
         follow(slot, host);
         return told;
@@ -165,17 +161,6 @@ final class ConsumerCalls {
     private static boolean gives(Answer answer, Heartbeat beat) {
         var assigned = answer.assignment().orElse(Set.of());
         return !beat.owned().orElse(assigned).containsAll(assigned);
-    }
-
-    /// A node that has been succeeded, and has not heard of it, does not know who has joined since.
-    private CompletableFuture<Answer> whenHeld(GroupSlot slot, Answer answer) {
-        return seats.stillHolds(slot.id(), slot.coordinatorEpoch())
-                .thenApply(isHere -> {
-                    if (isHere) {
-                        return answer;
-                    }
-                    throw GroupSlot.elsewhere(slot.id());
-                });
     }
 
     /// Empty for a group that does not exist, or whose members speak the classic protocol.

@@ -31,7 +31,6 @@ import org.apache.kafka.common.protocol.Errors;
 /// them.
 final class GroupTable implements Protocol<GroupSlot> {
     private final Strand strand;
-    private final Seats seats;
     private final MetadataStore store;
     private GroupSettings settings;
     private final LongSupplier nowMs;
@@ -50,7 +49,6 @@ final class GroupTable implements Protocol<GroupSlot> {
             Supplier<Topics> topics,
             LongSupplier nowMs) {
         this.strand = strand;
-        this.seats = seats;
         this.store = store;
         this.settings = settings;
         this.nowMs = nowMs;
@@ -58,7 +56,7 @@ final class GroupTable implements Protocol<GroupSlot> {
         var commands = new Commands<>(slots, strand, store);
         this.saves = new GroupSaves(slots, commands);
         this.offsets = new OffsetCalls(this, slots, commands, seats, store);
-        this.consumers = new ConsumerCalls(this, slots, saves, seats, chronicler, topics);
+        this.consumers = new ConsumerCalls(this, slots, saves, chronicler, topics);
         this.classics = new ClassicCalls(this, consumers, topics);
     }
 
@@ -100,23 +98,23 @@ final class GroupTable implements Protocol<GroupSlot> {
         slots.settle(slot);
     }
 
-    /// A node that has been succeeded, and has not heard of it, does not know who has joined since:
-    /// before anybody is sent away it makes sure that it is the coordinator.
+    /// Only who is sure to be the coordinator sends anybody away.
     void answer(GroupSlot slot, Call<?> caller, GroupAnswer answer) {
-        if (!answer.sendsAway()) {
+        if (answer.sendsAway()) {
+            Commands.watch(
+                    slot,
+                    slots.whenHeld(slot, answer)
+                            .handle((held, succeeded) -> {
+                                if (succeeded == null) {
+                                    caller.complete(held);
+                                } else {
+                                    caller.fail(elsewhere(slot.id()));
+                                }
+                                return null;
+                            }));
+        } else {
             caller.complete(answer);
-            return;
         }
-        Commands.watch(
-                slot,
-                seats.stillHolds(slot.id(), slot.coordinatorEpoch())
-                        .thenAccept(isHere -> {
-                            if (isHere) {
-                                caller.complete(answer);
-                            } else {
-                                caller.fail(GroupSlot.elsewhere(slot.id()));
-                            }
-                        }));
     }
 
     private void save(GroupSlot slot, ClassicGroup group, GroupEffect.Save save) {

@@ -167,8 +167,8 @@ final class OffsetCalls {
     /// A commit that is not even sent.
     private CompletableFuture<Outcome> refused(GroupSlot slot, Errors error) {
         return GroupAnswer.sendsAway(error)
-                ? seats.stillHolds(slot.id(), slot.coordinatorEpoch())
-                        .thenApply(isHere -> refusal(isHere ? error : Errors.NOT_COORDINATOR))
+                ? slots.whenHeld(slot, refusal(error))
+                        .exceptionally(_ -> refusal(Errors.NOT_COORDINATOR))
                 : CompletableFuture.completedFuture(refusal(error));
     }
 

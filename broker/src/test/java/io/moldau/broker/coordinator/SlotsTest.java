@@ -120,6 +120,21 @@ final class SlotsTest {
     }
 
     @Test
+    void withholdsAnAnswerWhoseSeatHasMoved() {
+        // given
+        var lease = slots.get("a");
+        var whileHere = slots.whenHeld(lease, "go away");
+
+        // when
+        store.fence(1);
+
+        // then
+        assertThat(whileHere).isCompletedWithValue("go away");
+        assertThatThrownBy(slots.whenHeld(lease, "go away")::join)
+                .hasCauseInstanceOf(NotCoordinatorException.class);
+    }
+
+    @Test
     void keepsAnIdleCoreWhoseSaveWasGivenUpAndAsksForItAgain() {
         // given
         var lease = slots.get("a");
