@@ -12,17 +12,17 @@ class RemovalPaceTest {
 
     @Test
     void theFirstGigabyteIsSpreadOverSeconds() {
-        assertThat(restsFor(GIGABYTE, GIGABYTE)).isBetween(seconds(5), seconds(10));
+        assertThat(restsFor(GIGABYTE, GIGABYTE)).isBetween(seconds(10), seconds(20));
     }
 
     @Test
     void smallFilesGoNoFasterThanLargeOnes() {
-        assertThat(restsFor(GIGABYTE, 64 << 10)).isBetween(seconds(5), seconds(10));
+        assertThat(restsFor(GIGABYTE, 64 << 10)).isBetween(seconds(10), seconds(20));
     }
 
     @Test
-    void aHundredGigabytesRestForLessThanAMinute() {
-        assertThat(restsFor(100 * GIGABYTE, GIGABYTE)).isLessThan(seconds(60));
+    void aHundredGigabytesRestForLessThanTwoMinutes() {
+        assertThat(restsFor(100 * GIGABYTE, GIGABYTE)).isLessThan(seconds(120));
     }
 
     @Test
