@@ -109,17 +109,22 @@ final class Shadow {
         }
     }
 
-    /// Whether a batch begins where the one before ends: no checksum covers what it says. The first
-    /// one may begin before the log does, and then ends where the next one of its segment begins.
+    /// Whether a batch begins where the one before ends: no checksum covers what it says. Where
+    /// that one is illegible, or this is the first and begins before the log does, it has to end
+    /// where the next one of its segment begins.
     private boolean follows(ByteBuffer copy, int at) {
         long first = BatchLayout.baseOffset(copy, at);
-        if (first >= end() || count > 0) {
-            return first == end();
+        if (count == 0 && first < end()) {
+            return end() < first + Batches.count(copy, at) && isFollowed(copy, at);
         }
+        boolean isBehindDamage = count > 0 && records[count - 1] == ILLEGIBLE;
+        return first == end() && (!isBehindDamage || isFollowed(copy, at));
+    }
+
+    private static boolean isFollowed(ByteBuffer copy, int at) {
         int next = at + (int) BatchLayout.sizeBytes(copy, at);
-        long behind = first + Batches.count(copy, at);
-        return end() < behind
-                && (next >= copy.limit() || BatchLayout.baseOffset(copy, next) == behind);
+        long behind = BatchLayout.baseOffset(copy, at) + Batches.count(copy, at);
+        return next >= copy.limit() || BatchLayout.baseOffset(copy, next) == behind;
     }
 
     /// Something of a batch has rotted. If that is its first offset, which no checksum covers, then

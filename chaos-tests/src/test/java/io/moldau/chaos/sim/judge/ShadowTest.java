@@ -19,11 +19,16 @@ class ShadowTest {
     private static final Path ROOT = Path.of("/logs");
     private static final Path FILE = ROOT.resolve("orders-0/00000000000000000000.log");
     private static final int LAST_BYTE_OF_OFFSET = 7;
+    private static final int LAST_BYTE_OF_OFFSET_DELTA = 26;
 
     private final SimDisk disk = new SimDisk(1);
-    private final PartitionLog log =
-            LogDirectory.open(ROOT, disk, Clock.system(), 4)
-                    .openLog(new TopicPartition("orders", 0), new Uuid(7, 7), LogConfig.defaults());
+    private final LogDirectory directory = LogDirectory.open(ROOT, disk, Clock.system(), 4);
+    private final PartitionLog log = logIn(directory);
+
+    private static PartitionLog logIn(LogDirectory directory) {
+        return directory.openLog(
+                new TopicPartition("orders", 0), new Uuid(7, 7), LogConfig.defaults());
+    }
 
     /// Appends a batch of two records or more.
     private int append(long from) {
@@ -54,6 +59,28 @@ class ShadowTest {
         // then
         assertThat(shadow.record(second)).isEqualTo(Shadow.ILLEGIBLE);
         assertThat(shadow.end()).isEqualTo(log.logEndOffset());
+    }
+
+    /// Behind what is illegible nobody knows where the next batch should begin. Simulated seed
+    /// 1225001662.
+    @Test
+    void doesNotBelieveABatchWhoseFirstOffsetHasRottedBehindAnotherRottenOne() {
+        // given
+        int second = append(100);
+        int bytes = (int) disk.size(FILE);
+        append(200);
+        append(300);
+        directory.closeOn(Runnable::run);
+        var reopened = logIn(LogDirectory.open(ROOT, disk, Clock.system(), 4));
+
+        // when
+        disk.flip(FILE, LAST_BYTE_OF_OFFSET_DELTA, (second - 1) ^ second);
+        disk.flip(FILE, bytes + LAST_BYTE_OF_OFFSET, second ^ (second + 1));
+        var shadow = new Shadow();
+        shadow.follow(reopened);
+
+        // then
+        assertThat(shadow.record(second + 1)).isEqualTo(Shadow.ILLEGIBLE);
     }
 
     /// A log whose index is lost is led astray up to where it is damaged, and not for ever.
