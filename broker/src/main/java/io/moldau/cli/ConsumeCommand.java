@@ -205,12 +205,18 @@ final class ConsumeCommand extends MoldauCommand {
                     if (progress != null) {
                         progress.onPrinted(record, out.endRecord());
                     }
+                } else if (progress != null) {
+                    progress.onWithheld(record);
                 }
             }
             out.flush();
             if (progress != null) {
+                progress.onCaughtUp(out.written());
                 progress.commit(out.taken());
             }
+        }
+        if (progress != null) {
+            progress.onCaughtUp(out.written()); // To look for the end may have told a place.
         }
     }
 

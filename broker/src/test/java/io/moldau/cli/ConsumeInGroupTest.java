@@ -75,6 +75,20 @@ class ConsumeInGroupTest {
     }
 
     @Test
+    void aReaderThatWasShownNothingLeavesItsPlaceToTheNext() {
+        // given
+        node.run("topics create quiet -p 2");
+        var fromTheEnd = "consume quiet -G quiet -X auto.offset.reset=latest -e";
+        assertThat(node.run(fromTheEnd)).isEmpty();
+
+        // when
+        produce("quiet");
+
+        // then
+        assertThat(node.run(fromTheEnd)).containsExactlyInAnyOrderElementsOf(ALL);
+    }
+
+    @Test
     void whatStaysInThePipeWhenItsReaderGoesIsForTheNext() {
         // given
         var reader = new Leaving(5);
