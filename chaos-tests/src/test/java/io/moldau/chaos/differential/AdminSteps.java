@@ -2,6 +2,7 @@ package io.moldau.chaos.differential;
 
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
@@ -31,6 +32,7 @@ final class AdminSteps {
     private static final int TIMEOUT_MS = 10_000;
     private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
     private static final byte BROKER = ConfigResource.Type.BROKER.id();
+    private static final byte SUBTRACT = AlterConfigOp.OpType.SUBTRACT.id();
 
     private static final List<Map.Entry<String, String>> SETTINGS =
             List.of(
@@ -52,6 +54,7 @@ final class AdminSteps {
                     Map.entry("no.such.setting", "1"));
 
     private final Draw draw;
+    private boolean hasDrawnPaddedList;
 
     AdminSteps(Draw draw) {
         this.draw = draw;
@@ -80,9 +83,15 @@ final class AdminSteps {
                 });
     }
 
+    private Map.Entry<String, String> setting() {
+        var setting = draw.any(SETTINGS);
+        hasDrawnPaddedList |= setting.getValue().contains(" ,");
+        return setting;
+    }
+
     Step alterConfigs() {
         var topic = draw.topic();
-        var setting = draw.any(SETTINGS);
+        var setting = setting();
         boolean validateOnly = draw.chance(0.2);
         return draw.step(
                 "admin",
@@ -107,11 +116,12 @@ final class AdminSteps {
 
     Step incrementalAlterConfigs() {
         var topic = draw.topic();
-        var setting = draw.any(SETTINGS);
+        var setting = setting();
         byte operation = (byte) (draw.chance(0.6) ? 0 : draw.below(5));
-        // Kafka takes off a list only what is written without blanks.
+        // Kafka takes off a list only what is written without blanks, there and here. The topics
+        // would otherwise have different policies, and all that follows would differ.
         var value = operation == 0 ? setting.getValue() : setting.getValue().replace(" ", "");
-        boolean validateOnly = draw.chance(0.2);
+        boolean validateOnly = draw.chance(0.2) || (operation == SUBTRACT && hasDrawnPaddedList);
         return draw.step(
                 "admin",
                 ApiKeys.INCREMENTAL_ALTER_CONFIGS,
