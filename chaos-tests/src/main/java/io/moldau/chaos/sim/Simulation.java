@@ -225,7 +225,11 @@ public final class Simulation {
     /// Only what is durable is scrubbed.
     private boolean isRotten(ReplicaView replica) {
         var broker = cluster.node(replica.nodeId()).broker();
-        return !broker.flush(replica.partition()) || broker.scrub(replica.partition());
+        if (!broker.flush(replica.partition()) || broker.scrub(replica.partition())) {
+            return true;
+        }
+        replica.onScrubbed();
+        return false;
     }
 
     /// What the replica has otherwise than its leader; null when nothing.

@@ -140,6 +140,13 @@ public final class ReplicaView {
         return shadow.epoch(offset);
     }
 
+    /// A scrub has found nothing: what was illegible may not be so any more.
+    public void onScrubbed() {
+        if (log != null && shadow.end() == log.logEndOffset()) {
+            shadow.readAgain(log);
+        }
+    }
+
     /// What is on the disk in the end, if that is not what was written; otherwise null.
     @Nullable String flaw() {
         var read = new Shadow();

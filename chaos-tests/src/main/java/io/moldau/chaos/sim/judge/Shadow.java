@@ -6,6 +6,7 @@ import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.DamagedLogException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.stream.LongStream;
 
 /// What is in a log, record by record, remembered for the judge, who asks often.
 final class Shadow {
@@ -48,6 +49,23 @@ final class Shadow {
         count = 0;
         while (count < kept && records[count] != ILLEGIBLE) {
             count++;
+        }
+    }
+
+    /// Reads once more what was illegible. The damage may have lain before it, and been deleted
+    /// with old records.
+    void readAgain(PartitionLog log) {
+        long start = Math.max(base, log.logStartOffset());
+        var illegible =
+                LongStream.range(start, end()).filter(at -> record(at) == ILLEGIBLE).toArray();
+        if (illegible.length > 0) {
+            var fresh = new Shadow();
+            fresh.restart(start);
+            fresh.follow(log);
+            for (long at : illegible) {
+                records[(int) (at - base)] = fresh.record(at);
+                epochs[(int) (at - base)] = fresh.epoch(at);
+            }
         }
     }
 

@@ -83,6 +83,26 @@ class ShadowTest {
         assertThat(shadow.record(second + 1)).isEqualTo(Shadow.ILLEGIBLE);
     }
 
+    /// Simulated seed 1225079853.
+    @Test
+    void readsAgainWhatADeletedBatchHadMadeIllegible() {
+        // given
+        log.reconfigure(LogConfig.defaults().with("segment.bytes", "150"));
+        int second = append(100);
+        append(200);
+        disk.flip(FILE, LAST_BYTE_OF_OFFSET, second);
+        var shadow = new Shadow();
+        shadow.follow(log);
+        assertThat(shadow.record(second)).isEqualTo(Shadow.ILLEGIBLE);
+
+        // when
+        log.advanceLogStart(second);
+        shadow.readAgain(log);
+
+        // then
+        assertThat(shadow.record(second)).isBetween(200L, 300L);
+    }
+
     /// A log whose index is lost is led astray up to where it is damaged, and not for ever.
     /// Simulated seed 73036412.
     @Test
