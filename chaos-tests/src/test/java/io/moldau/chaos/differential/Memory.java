@@ -212,9 +212,12 @@ final class Memory {
                     abandoned.computeIfAbsent(group, _ -> new ArrayList<>()).add(before.id());
                 }
             }
-            // As clients do, it comes as a new one the next time.
+            // As clients do, it comes as a new one the next time. Not after a request without
+            // protocols: of its two mistakes, each cluster may have told another.
             case UNKNOWN_MEMBER_ID -> {
-                if (request.groupInstanceId() == null) {
+                boolean hasProtocols =
+                        !request.protocolType().isEmpty() && !request.protocols().isEmpty();
+                if (request.groupInstanceId() == null && hasProtocols) {
                     members.values().removeIf(member -> member.id().equals(request.memberId()));
                 }
             }
