@@ -202,6 +202,9 @@ final class IntendedDifferences {
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING)
                             .parting(),
+                    because(
+                                    "A member is described with the client that joined last under its name; in Kafka the first.")
+                            .rule("DescribeGroups", ".*members.*client_id", ".+", ".+"),
                     because("While a group rebalances, its members have no partitions.")
                             .rule("DescribeGroups", ".*member_assignment", "[0-9a-f]+", ""),
                     because("Committed offsets are not records of `__consumer_offsets`.")
