@@ -100,21 +100,21 @@ final class GroupTable implements Protocol<GroupSlot> {
 
     /// Only who is sure to be the coordinator sends anybody away.
     void answer(GroupSlot slot, Call<?> caller, GroupAnswer answer) {
-        if (answer.sendsAway()) {
-            Commands.watch(
-                    slot,
-                    slots.whenHeld(slot, answer)
-                            .handle((held, succeeded) -> {
-                                if (succeeded == null) {
-                                    caller.complete(held);
-                                } else {
-                                    caller.fail(elsewhere(slot.id()));
-                                }
-                                return null;
-                            }));
-        } else {
+        if (!answer.sendsAway()) {
             caller.complete(answer);
+            return;
         }
+        Commands.watch(
+                slot,
+                slots.whenHeld(slot, answer)
+                        .handle((held, failure) -> {
+                            if (failure == null) {
+                                caller.complete(held);
+                            } else {
+                                caller.fail(elsewhere(slot.id()));
+                            }
+                            return null;
+                        }));
     }
 
     private void save(GroupSlot slot, ClassicGroup group, GroupEffect.Save save) {
