@@ -7,6 +7,7 @@
 #   MOLDAU_JAVA_FOLDERS  folders of Javas to look into, in place of the usual ones
 #   MOLDAU_JVM_OPTS      more options for it, after our own
 #   KAFKA_HEAP_OPTS      the heap, in place of what is derived from the machine's memory
+#   CLASSPATH            jars of plug-ins, searched after Moldau's own classes
 #   MOLDAU_AOT=off       neither use nor make the file that shortens the start
 
 java_wanted=25
@@ -169,5 +170,6 @@ fi
 find_aot
 # shellcheck disable=SC2086
 exec "$java_bin" $common $options ${aot:+"-XX:AOTCache=$aot" "-Dmoldau.aot=$aot"} -XX:AOTMode=auto -Xlog:disable \
-    "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $MOLDAU_JVM_OPTS -cp "$self" io.moldau.cli.Main "$@"
+    "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $MOLDAU_JVM_OPTS \
+    -cp "$self${CLASSPATH:+:$CLASSPATH}" io.moldau.cli.Main "$@"
 exit 1

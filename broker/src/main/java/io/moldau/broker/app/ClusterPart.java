@@ -4,9 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
-import io.moldau.peer.PeerSecret;
 import io.moldau.peer.PeerServer;
-import io.moldau.peer.PeerTls;
 import io.moldau.peer.PeerUnavailableException;
 import io.moldau.quorum.Identity;
 import io.moldau.quorum.Member;
@@ -51,6 +49,7 @@ final class ClusterPart implements AutoCloseable {
 
     private static final String UNKNOWN_NAMES_KEPT_S = "1";
 
+    private final BrokerConfig config;
     private final ClusterConfig settings;
     private final OwnAddress own;
     private final Path directory;
@@ -77,6 +76,7 @@ final class ClusterPart implements AutoCloseable {
             BrokerConfig config,
             Optional<MetaProperties> identity,
             CompletableFuture<String> failure) {
+        this.config = config;
         this.settings = config.cluster();
         this.own = new OwnAddress(settings);
         this.failure = failure;
@@ -172,24 +172,11 @@ final class ClusterPart implements AutoCloseable {
     }
 
     private void openPort() {
-        var tls =
-                settings.tls()
-                        .map(files ->
-                                new PeerTls(files.certificate(), files.key(), files.trusted()));
-        var secret = settings.secret().map(word -> new PeerSecret(word.read(), word.required()));
-        if (tls.isEmpty() && secret.isEmpty() && own.isOpenToOtherMachines()) {
-            LOGGER.atWarn()
-                    .addKeyValue("address", settings.listen())
-                    .log(
-                            "whoever reaches the port between nodes can join the cluster and read"
-                                    + " everything: give all nodes a cluster.secret");
-        }
-        var server = PeerServer.open(own.toBind(), tls, secret);
-        var channels = PeerChannels.open(tls, secret);
+        var peers = PeerPort.open(config, own);
         // They close after the quorum, whichever was opened first.
-        opened.addLast(channels);
-        opened.addLast(server);
-        link = Optional.of(new PeerLink(server, channels));
+        opened.addLast(peers.channels());
+        opened.addLast(peers.server());
+        link = Optional.of(peers);
     }
 
     private <T extends AutoCloseable> T opened(T part) {

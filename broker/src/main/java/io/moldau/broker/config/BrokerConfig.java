@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// after a change.
 public final class BrokerConfig {
     private final Layers layers;
-    private final List<String> warnings;
+    private final StartSettings start;
     private final List<ListenerSpec> listeners;
     private final Map<String, Object> values;
     private final LogConfig topicDefaults;
     private volatile List<ConfigEntry> plainTopic = List.of();
 
-    private BrokerConfig(Layers layers, List<String> warnings, List<ListenerSpec> listeners) {
+    private BrokerConfig(Layers layers, StartSettings start, List<ListenerSpec> listeners) {
         this.layers = layers;
-        this.warnings = warnings;
+        this.start = start;
         this.listeners = listeners;
         this.values = ReadSettings.valuesIn(layers);
         this.topicDefaults = ReadSettings.topicDefaultsIn(layers);
@@ -38,14 +38,14 @@ public final class BrokerConfig {
     public static BrokerConfig load(Sources sources) {
         StartSettings start = StartSettings.read(sources);
         Layers layers = new Layers(Map.of(), Map.of(), start.settings());
-        BrokerConfig config = new BrokerConfig(layers, start.warnings(), List.of());
+        BrokerConfig config = new BrokerConfig(layers, start, List.of());
         List<ListenerSpec> listeners =
                 Listeners.read(
                         config.getList("listeners"),
                         config.getList("advertised.listeners"),
                         config.getString("listener.security.protocol.map"),
                         config.getList("controller.listener.names"));
-        BrokerConfig complete = new BrokerConfig(layers, start.warnings(), listeners);
+        BrokerConfig complete = new BrokerConfig(layers, start, listeners);
         complete.checkTogether();
         return complete;
     }
@@ -82,7 +82,7 @@ public final class BrokerConfig {
         var clusterDefault = image.configs(CommonSettings.ALL_NODES);
         var own = CommonSettings.changedFor(nodeId(), image);
         var now = new Layers(own, Map.copyOf(clusterDefault), agreed);
-        return known.layers.equals(now) ? known : new BrokerConfig(now, warnings, listeners);
+        return known.layers.equals(now) ? known : new BrokerConfig(now, start, listeners);
     }
 
     /// These settings with the cluster's changes laid over them; the changes that were laid over
@@ -93,7 +93,7 @@ public final class BrokerConfig {
     BrokerConfig with(Map<String, String> clusterDefault, Map<String, String> own) {
         return new BrokerConfig(
                 new Layers(Map.copyOf(own), Map.copyOf(clusterDefault), layers.startedWith()),
-                warnings,
+                start,
                 listeners);
     }
 
@@ -104,17 +104,40 @@ public final class BrokerConfig {
         settings.put("broker.id", Integer.toString(nodeId));
         return new BrokerConfig(
                 new Layers(layers.own(), layers.clusterDefault(), Map.copyOf(settings)),
-                warnings,
+                start,
                 listeners);
     }
 
     /// One sentence for each setting that was given and has no effect, or not the one it had.
     public List<String> warnings() {
-        return warnings;
+        return start.warnings();
     }
 
+    /// Every setting that is set, as text, including the keys that only a plug-in knows. This is
+    /// the map that a plug-in's `configure` receives.
+    public Map<String, String> originals() {
+        Map<String, String> originals = new HashMap<>(start.originals());
+        layers.names().forEach(name -> originals.put(name, layers.text(name)));
+        return Map.copyOf(originals);
+    }
+
+    /// The loader of the classes that settings name.
+    public Plugins plugins() {
+        return Plugins.of(getList(Plugins.PATH));
+    }
+
+    /// The listeners for clients; controller listeners are not among them.
     public List<ListenerSpec> listeners() {
         return listeners;
+    }
+
+    /// The entries of `listeners` that `controller.listener.names` names, in that order.
+    public List<ListenerSpec> controllerListeners() {
+        return Listeners.readControllers(
+                getList("listeners"),
+                getList("advertised.listeners"),
+                getString("listener.security.protocol.map"),
+                getList("controller.listener.names"));
     }
 
     /// What holds for the certificates and users of one listener: typed, by Kafka's names, without

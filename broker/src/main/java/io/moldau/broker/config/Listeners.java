@@ -53,6 +53,30 @@ final class Listeners {
         return List.copyOf(specs);
     }
 
+    /// The controller listeners that this node binds, in the order of `controllerNames`.
+    static List<ListenerSpec> readControllers(
+            List<String> listeners,
+            List<String> advertised,
+            String protocolMap,
+            List<String> controllerNames) {
+        List<String> names = controllerNames.stream().map(Listeners::capitals).toList();
+        Map<String, Entry> bound = boundByName(listeners);
+        Map<String, Entry> told = advertisedByName(advertised, bound, Set.copyOf(names));
+        return names.stream()
+                .filter(bound::containsKey)
+                .map(name -> spec(bound.get(name), controllerProtocol(name, protocolMap), told))
+                .toList();
+    }
+
+    /// As in Kafka, a controller listener that the map does not name is plaintext.
+    static SecurityProtocol controllerProtocol(String listener, String protocolMap) {
+        String name = capitals(listener);
+        Map<String, SecurityProtocol> protocols = protocols(protocolMap);
+        return protocols.containsKey(name) || SecurityProtocol.names().contains(name)
+                ? protocolOf(name, protocols)
+                : SecurityProtocol.PLAINTEXT;
+    }
+
     private static ListenerSpec spec(
             Entry entry, SecurityProtocol protocol, Map<String, Entry> told) {
         Optional<HostPort> advertised =

@@ -46,7 +46,13 @@ final class NodeSettings {
                             "metadata.log.dir",
                             ConfigDef.Type.STRING,
                             "The directory of the cluster's metadata; the first of log.dirs if not"
-                                    + " set."));
+                                    + " set."),
+                    unset(
+                            Plugins.PATH,
+                            ConfigDef.Type.LIST,
+                            "Jars, or directories of jars, with the classes that settings name:"
+                                    + " authorizers, policies, callback handlers and other Kafka plug-ins."
+                                    + " The CLASSPATH environment variable is searched first."));
 
     private NodeSettings() {}
 }

@@ -14,7 +14,9 @@ import org.apache.kafka.common.config.ConfigException;
 ///
 /// @param settings those that have an effect, and those that neither we nor Kafka know, as they
 ///   were written, without blanks around them
-record StartSettings(Map<String, String> settings, List<String> warnings) {
+/// @param originals all that were given, with or without an effect
+record StartSettings(
+        Map<String, String> settings, Map<String, String> originals, List<String> warnings) {
 
     private record Given(String text, String where) {}
 
@@ -37,7 +39,9 @@ record StartSettings(Map<String, String> settings, List<String> warnings) {
                 settings.put(name, value.text());
             }
         });
-        return new StartSettings(Map.copyOf(settings), warnings(given));
+        Map<String, String> originals = new HashMap<>();
+        given.forEach((name, value) -> originals.put(name, value.text()));
+        return new StartSettings(Map.copyOf(settings), Map.copyOf(originals), warnings(given));
     }
 
     private static void put(Map<String, Given> given, Map<String, String> from, String where) {
