@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.env.DurableFiles;
 import io.moldau.quorum.QuorumConfig.Group;
 import java.io.IOException;
 import java.io.StringReader;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -49,11 +51,24 @@ public record Identity(
             PrivateFolder.make(dir);
             return known;
         }
-        Files.createDirectories(dir);
+        DurableFiles.createDirectories(dir);
         PrivateFolder.make(dir);
         var drawn = drawn();
         drawn.write(dir);
         return drawn;
+    }
+
+    /// The identity of the directory, if it has one. Unlike [#at], this writes nothing.
+    ///
+    /// @throws QuorumStartException the file is corrupt
+    public static Optional<Identity> find(Path dir) throws IOException {
+        return Optional.ofNullable(read(dir.resolve(FILE)));
+    }
+
+    /// Whether `dir` holds this cluster's metadata log, or a snapshot, up to `index` at least.
+    public boolean hasLogUpTo(Path dir, long index) throws IOException {
+        return clusterId != null
+                && QuorumDirectory.reaches(dir.resolve(groupId().toString()), index);
     }
 
     private static Identity drawn() {
@@ -102,7 +117,7 @@ public record Identity(
     }
 
     void write(Path dir) throws IOException {
-        SafeFiles.write(dir.resolve(FILE), text());
+        DurableFiles.write(dir.resolve(FILE), text());
     }
 
     private void check(QuorumConfig config) {

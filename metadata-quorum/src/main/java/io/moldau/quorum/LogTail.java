@@ -82,11 +82,20 @@ final class LogTail {
 
     /// The term of the last whole entry of a segment; 0 when it has none.
     static long lastTerm(Path file, long startIndex) throws IOException {
+        return scanned(file, startIndex).lastTerm;
+    }
+
+    /// The index of the last whole entry of a segment; `startIndex - 1` when it has none.
+    static long lastIndex(Path file, long startIndex) throws IOException {
+        return scanned(file, startIndex).lastIndex;
+    }
+
+    private static LogTail scanned(Path file, long startIndex) throws IOException {
         var tail = new LogTail(file, ByteBuffer.wrap(Files.readAllBytes(file)), startIndex);
         if (tail.hasHeader()) {
             tail.endOfWholeEntries();
         }
-        return tail.lastTerm;
+        return tail;
     }
 
     private int soundLength() throws IOException {

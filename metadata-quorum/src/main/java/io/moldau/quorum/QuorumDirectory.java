@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.env.DurableFiles;
 import io.moldau.quorum.SnapshotFiles.SnapshotContent;
 import java.io.IOException;
 import java.io.StringReader;
@@ -45,17 +46,19 @@ final class QuorumDirectory implements AutoCloseable {
     private volatile Identity identity;
     private final FileChannel lockFile;
     private final FileLock lock;
+    private final RaftStorageSync storageSync;
 
     private QuorumDirectory(Path group, Identity identity, FileChannel lockFile, FileLock lock) {
         this.group = group;
         this.identity = identity;
         this.lockFile = lockFile;
         this.lock = lock;
+        this.storageSync = new RaftStorageSync(current());
     }
 
     /// @throws QuorumStartException in use, another cluster's, or damaged
     static QuorumDirectory open(QuorumConfig config) throws IOException {
-        Files.createDirectories(config.dir());
+        DurableFiles.createDirectories(config.dir());
         var lockFile =
                 FileChannel.open(
                         config.dir().resolve("lock"),
@@ -127,6 +130,26 @@ final class QuorumDirectory implements AutoCloseable {
         }
     }
 
+    RaftStorageSync storageSync() {
+        return storageSync;
+    }
+
+    /// Whether the log or a snapshot in `group` reaches `index`. Reads only.
+    static boolean reaches(Path group, long index) throws IOException {
+        for (var file : list(group.resolve("sm"))) {
+            var snapshot = SNAPSHOT.matcher(file.getFileName().toString());
+            if (snapshot.matches() && number(snapshot, 2) >= index) {
+                return true;
+            }
+        }
+        var last =
+                segments(group.resolve("current")).stream()
+                        .max(Comparator.comparingLong(Segment::start));
+        return last.isPresent()
+                && (last.get().start() > index
+                        || LogTail.lastIndex(last.get().file(), last.get().start()) >= index);
+    }
+
     Path snapshots() {
         return group.resolve("sm");
     }
@@ -171,7 +194,7 @@ final class QuorumDirectory implements AutoCloseable {
                 .addKeyValue("term", term)
                 .log("the quorum's vote was lost; this node votes again from a later term on");
         var self = PeerIds.of(identity.nodeId(), identity.directoryId());
-        SafeFiles.write(file, "term=%s%nvotedFor=%s%n".formatted(term, self));
+        DurableFiles.write(file, "term=%s%nvotedFor=%s%n".formatted(term, self));
     }
 
     private static boolean isVote(String text) throws IOException {
@@ -208,7 +231,7 @@ final class QuorumDirectory implements AutoCloseable {
                         .addKeyValue("reason", damaged.getMessage())
                         .log("set a damaged metadata snapshot aside");
                 var aside = snapshot.file() + ".corrupt";
-                SafeFiles.rename(snapshot.file(), Path.of(aside));
+                DurableFiles.rename(snapshot.file(), Path.of(aside));
             }
         }
         checkLogReaches(-1);
@@ -245,8 +268,12 @@ final class QuorumDirectory implements AutoCloseable {
     private record Segment(Path file, long start, boolean open) {}
 
     private List<Segment> segments() throws IOException {
+        return segments(current());
+    }
+
+    private static List<Segment> segments(Path directory) throws IOException {
         var segments = new ArrayList<Segment>();
-        for (var file : list(current())) {
+        for (var file : list(directory)) {
             var open = OPEN_SEGMENT.matcher(file.getFileName().toString());
             var closed = CLOSED_SEGMENT.matcher(file.getFileName().toString());
             if (open.matches()) {
@@ -273,7 +300,8 @@ final class QuorumDirectory implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (lockFile) {
+        try (lockFile;
+                storageSync) {
             lock.release();
         }
     }

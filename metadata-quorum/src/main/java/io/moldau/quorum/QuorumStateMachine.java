@@ -51,6 +51,7 @@ final class QuorumStateMachine extends BaseStateMachine {
 
     private final @Nullable SnapshotFile restoredFrom;
     private final StateMachineContext outlets;
+    private final RaftStorageSync storageSync;
     private final SnapshotStorage storage = new SnapshotStorage();
     private final CompletableFuture<Void> leaderReady = new CompletableFuture<>();
     private final ClientId snapshotClient = ClientId.randomId();
@@ -59,7 +60,9 @@ final class QuorumStateMachine extends BaseStateMachine {
     private long bytesSinceSnapshot;
     private long snapshotsAsked;
 
-    QuorumStateMachine(Restored restored, StateMachineContext outlets) {
+    QuorumStateMachine(
+            Restored restored, StateMachineContext outlets, RaftStorageSync storageSync) {
+        this.storageSync = storageSync;
         this.state = restored.content().state();
         this.ledger = restored.content().ledger();
         this.restoredFrom = restored.snapshot();
@@ -86,6 +89,18 @@ final class QuorumStateMachine extends BaseStateMachine {
     @Override
     public StateMachineStorage getStateMachineStorage() {
         return storage;
+    }
+
+    /// Ratis calls this on its log writer thread before each sync of the log, and acknowledges the
+    /// entries only after both.
+    @Override
+    public CompletableFuture<Void> flush(long logIndex) {
+        try {
+            storageSync.syncIfChanged();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     @Override
@@ -207,6 +222,7 @@ final class QuorumStateMachine extends BaseStateMachine {
             return -1;
         }
         state.reached(reached.getIndex());
+        storageSync.sync(); // Once the log is purged, only raft-meta.conf has the membership.
         var content = new SnapshotContent(state, ledger);
         storage.updateLatestSnapshot(SnapshotFiles.write(content, reached, storage));
         bytesSinceSnapshot = 0;
@@ -229,6 +245,7 @@ final class QuorumStateMachine extends BaseStateMachine {
             throw new IOException("the snapshot that the leader sent is not there");
         }
         var content = SnapshotFiles.settle(latest.getFile().getPath());
+        storageSync.sync();
         state = content.state();
         ledger = content.ledger();
         var reached = latest.getTermIndex();

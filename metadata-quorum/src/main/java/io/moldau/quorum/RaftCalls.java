@@ -372,7 +372,7 @@ final class RaftCalls implements RaftLink.Calls {
                                 answer(
                                         request.getServerRequest(),
                                         reply,
-                                        server -> server.requestVote(request))))
+                                        server -> vote(server, request))))
                 .addMethod(
                         ELECT,
                         ServerCalls.asyncUnaryCall((request, reply) ->
@@ -389,6 +389,13 @@ final class RaftCalls implements RaftLink.Calls {
                                         server -> server.installSnapshot(request))))
                 .addMethod(APPEND, ServerCalls.asyncUnaryCall(this::answerAppend))
                 .build();
+    }
+
+    private RequestVoteReplyProto vote(RaftServerProtocol server, RequestVoteRequestProto request)
+            throws IOException {
+        var response = server.requestVote(request);
+        link.syncVote(request);
+        return response;
     }
 
     private interface Answer<A> {

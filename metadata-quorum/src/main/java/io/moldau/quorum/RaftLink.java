@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -24,6 +25,7 @@ final class RaftLink {
     private @Nullable LeaderState leading;
     private volatile @Nullable Calls calls;
     private volatile @Nullable RaftServer server;
+    private volatile @Nullable RaftStorageSync storageSync;
 
     /// The calls to other nodes.
     interface Calls extends RaftServerProtocol {
@@ -64,6 +66,19 @@ final class RaftLink {
             throw new IOException("this node is alone in its quorum");
         }
         return open;
+    }
+
+    void syncWith(RaftStorageSync sync) {
+        storageSync = sync;
+    }
+
+    /// Makes this node's term and vote durable. To be called before it sends `request`, and before
+    /// it responds to one. A pre-vote is not stored.
+    void syncVote(RequestVoteRequestProto request) throws IOException {
+        var sync = storageSync;
+        if (sync != null && !request.getPreVote()) {
+            sync.syncIfChanged();
+        }
     }
 
     void serve(RaftServer started) {

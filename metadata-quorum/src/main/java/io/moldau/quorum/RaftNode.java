@@ -46,7 +46,8 @@ final class RaftNode {
             RaftLink link,
             StateMachineContext outlets)
             throws IOException {
-        var machine = new QuorumStateMachine(directory.restore(), outlets);
+        var machine = new QuorumStateMachine(directory.restore(), outlets, directory.storageSync());
+        link.syncWith(directory.storageSync());
         var identity = directory.identity();
         var groupId = RaftGroupId.valueOf(identity.groupId());
         var self = PeerIds.of(identity.nodeId(), identity.directoryId());

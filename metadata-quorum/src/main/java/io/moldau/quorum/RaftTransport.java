@@ -106,6 +106,7 @@ public final class RaftTransport implements RpcType {
         @Override
         public RequestVoteReplyProto requestVote(RequestVoteRequestProto request)
                 throws IOException {
+            link.syncVote(request);
             return link.calls().requestVote(request);
         }
 

@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.env.DurableFiles;
 import io.moldau.metadata.MetadataState;
 import io.moldau.metadata.SnapshotCodec;
 import java.io.BufferedInputStream;
@@ -48,7 +49,7 @@ final class SnapshotFiles {
         var temporary = target.resolveSibling(target.getFileName() + ".tmp");
         var md5 = writeTemporary(content, temporary);
         MD5FileUtil.saveMD5File(target.toFile(), md5);
-        SafeFiles.rename(temporary, target);
+        DurableFiles.rename(temporary, target);
         return new SingleFileSnapshotInfo(new FileInfo(target, md5), reached);
     }
 
@@ -109,8 +110,8 @@ final class SnapshotFiles {
             channel.force(true);
         }
         var directory = file.toAbsolutePath().getParent();
-        SafeFiles.syncDirectory(directory);
-        SafeFiles.syncDirectory(directory.getParent());
+        DurableFiles.sync(directory);
+        DurableFiles.sync(directory.getParent());
         return read(file);
     }
 }
