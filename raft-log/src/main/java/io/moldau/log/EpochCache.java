@@ -49,6 +49,11 @@ final class EpochCache {
         this.folder = folder;
     }
 
+    /// The latest epoch in the file; -1 if it is empty, missing or corrupt.
+    static int latestIn(Disk disk, Path folder) {
+        return new EpochCache(disk, folder, new Backlog(Runnable::run), true).latest();
+    }
+
     /// What stands behind the log's end is no record, whatever its offset says.
     void endAt(LongSupplier logEndOffset) {
         logEnd = logEndOffset;

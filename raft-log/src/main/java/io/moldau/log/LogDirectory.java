@@ -117,7 +117,15 @@ public final class LogDirectory implements AutoCloseable {
         for (var name : disk.list(root)) {
             if (FolderName.isDeleted(name)) {
                 trash.add(root.resolve(name), clock.wallMs());
+            } else if (FolderName.parseStray(name).isPresent()) {
+                folders.onStrayFound(root.resolve(name));
             }
+        }
+        if (strayCount() > 0) {
+            LOGGER.atWarn()
+                    .addKeyValue("directory", root)
+                    .addKeyValue("strays", strayCount())
+                    .log("log directory holds stray partitions; see moldau strays list");
         }
     }
 
@@ -265,14 +273,49 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /// Removes a folder that no topic wants: as [#deleteLog], for a log that is not open.
-    public void deleteStray(LogName name) {
-        if (logs.containsKey(name.partition())) {
-            throw new IllegalStateException("log of %s is open".formatted(name.partition()));
+    /// As [#deleteLog], for a log that is not open.
+    public void deleteClosedLog(TopicPartition partition) {
+        checkClosed(partition);
+        trash.add(putAside(partition), clock.wallMs() + LogConfig.defaults().fileDeleteDelayMs());
+    }
+
+    /// Turns a log that is not open into a [StrayLog].
+    ///
+    /// @param reason for the operator
+    public void setAside(TopicPartition partition, String reason) {
+        checkClosed(partition);
+        folders.setAside(partition, reason);
+    }
+
+    /// As [#deleteLog], but the files become a [StrayLog].
+    public void setAside(PartitionLog log, String reason) {
+        synchronized (guardOf(log.partition())) {
+            log.backlog().finish();
+            logs.remove(log.partition(), log);
+            release(log);
+            folders.setAside(log.partition(), reason);
         }
-        trash.add(
-                putAside(name.partition()),
-                clock.wallMs() + LogConfig.defaults().fileDeleteDelayMs());
+    }
+
+    private void checkClosed(TopicPartition partition) {
+        if (logs.containsKey(partition)) {
+            throw new IllegalStateException("log of %s is open".formatted(partition));
+        }
+    }
+
+    /// The latest leader epoch in the checkpoint of a log that is not open; -1 if there is none.
+    public int latestEpoch(TopicPartition partition) {
+        return EpochCache.latestIn(disk, folders.of(partition));
+    }
+
+    /// How many [StrayLog]s there are. Does not wait for the disk.
+    public int strayCount() {
+        return folders.strayCount();
+    }
+
+    /// Stops counting the strays that an operator has removed. To be called every few seconds.
+    public void forgetRemovedStrays() {
+        folders.forgetRemovedStrays();
     }
 
     private Path putAside(TopicPartition partition) {

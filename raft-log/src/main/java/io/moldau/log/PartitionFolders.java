@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -18,6 +19,12 @@ import org.slf4j.LoggerFactory;
 /// Any thread.
 final class PartitionFolders {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionFolders.class);
+
+    /// The files of a log that hold no records.
+    private static final Pattern AUXILIARY_FILE =
+            Pattern.compile(
+                    "(partition\\.metadata|leader-epoch-checkpoint|sync-failed"
+                            + "|[0-9]{20}\\.(index|timeindex|txnindex|snapshot))(\\.tmp|\\.deleted)?");
 
     private final Path root;
     private final Disk disk;
@@ -30,6 +37,8 @@ final class PartitionFolders {
 
     /// An earlier process may have left names that are not durable.
     private final AtomicLong made = new AtomicLong(1);
+
+    private final Set<Path> strays = ConcurrentHashMap.newKeySet();
 
     private long synced;
 
@@ -49,9 +58,43 @@ final class PartitionFolders {
                     .map(partition ->
                             new LogName(
                                     partition, PartitionMetadata.read(disk, root.resolve(name))))
+                    .filter(this::isLog)
                     .ifPresent(names::add);
         }
         return names;
+    }
+
+    /// A name such as `backup-2024` does not make a directory a partition's.
+    private boolean isLog(LogName name) {
+        return !name.topicId().equals(Uuid.ZERO_UUID)
+                || disk.list(of(name.partition())).stream()
+                        .anyMatch(file -> SegmentNames.parse(file, SegmentNames.LOG) >= 0);
+    }
+
+    /// Renames the partition's directory to a stray one, which only an operator removes.
+    void setAside(TopicPartition partition, String reason) {
+        var topicId = PartitionMetadata.read(disk, of(partition));
+        var aside = putAside(partition, FolderName.STRAY);
+        strays.add(aside);
+        LOGGER.atError()
+                .addKeyValue("partition", partition)
+                .addKeyValue("topicId", topicId)
+                .addKeyValue("directory", aside)
+                .addKeyValue("reason", reason)
+                .log("partition directory set aside, not deleted; see moldau strays list");
+    }
+
+    /// Counts a stray directory from before this start.
+    void onStrayFound(Path stray) {
+        strays.add(stray);
+    }
+
+    int strayCount() {
+        return strays.size();
+    }
+
+    void forgetRemovedStrays() {
+        strays.removeIf(stray -> !disk.exists(stray));
     }
 
     Path of(TopicPartition partition) {
@@ -77,7 +120,7 @@ final class PartitionFolders {
                 PartitionMetadata.write(disk, folder, topicId, true);
                 return folder;
             }
-            giveUp(partition, topicId, found);
+            giveUp(partition, found);
         }
         forgetFormer(partition);
         disk.createDirectories(folder);
@@ -121,24 +164,24 @@ final class PartitionFolders {
     }
 
     /// Clears the name for the partition of another topic. Records are put aside, not removed.
-    private void giveUp(TopicPartition partition, Uuid topicId, Uuid found) {
-        if (found.equals(Uuid.ZERO_UUID) && !hasRecords(of(partition))) {
+    private void giveUp(TopicPartition partition, Uuid found) {
+        if (!found.equals(Uuid.ZERO_UUID)) {
+            setAside(partition, "it belongs to another topic of the same name");
+        } else if (isEmptyLog(of(partition))) {
             Trash.removeTree(disk, of(partition));
-            return;
+        } else {
+            setAside(partition, "its topic id is missing or corrupt");
         }
-        var aside = putAside(partition, FolderName.STRAY);
-        LOGGER.atWarn()
-                .addKeyValue("partition", partition)
-                .addKeyValue("topicIdFound", found)
-                .addKeyValue("topicId", topicId)
-                .addKeyValue("aside", aside)
-                .log("folder of another topic of the same name put aside");
     }
 
-    private boolean hasRecords(Path folder) {
+    /// Whether the directory holds only what an interrupted creation leaves: no records, and no
+    /// files other than a log's.
+    private boolean isEmptyLog(Path folder) {
         return disk.list(folder).stream()
-                .anyMatch(name ->
-                        name.endsWith(SegmentNames.LOG) && disk.size(folder.resolve(name)) > 0);
+                .allMatch(name ->
+                        !disk.isDirectory(folder.resolve(name))
+                                && (AUXILIARY_FILE.matcher(name).matches()
+                                        || disk.size(folder.resolve(name)) == 0));
     }
 
     /// What was checkpointed of another log of the same name is none of the new one's, neither now

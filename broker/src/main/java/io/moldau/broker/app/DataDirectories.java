@@ -3,8 +3,11 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.Watermarks;
+import io.moldau.broker.storage.AssignedReplicas;
+import io.moldau.broker.storage.LogStore;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.env.DurableFiles;
 import io.moldau.log.DirectoryInUseException;
 import io.moldau.log.LogDirectory;
 import java.io.IOException;
@@ -35,18 +38,22 @@ final class DataDirectories implements AutoCloseable {
     private final List<DataDir> directories = new ArrayList<>();
     private final List<DataDir> watched = new ArrayList<>();
     private final int openFilesMax = Descriptors.forFiles(Descriptors.limit());
-    private Optional<MetaProperties> identity = Optional.empty();
-    private boolean hasNewOne;
+    private final DataInspection inspection;
+    private AssignedReplicas assigned = AssignedReplicas.inMemory();
+    private Optional<Generation> generation;
+    private boolean registered;
 
     private DataDirectories(BrokerConfig config, Clock clock) {
         this.config = config;
         this.clock = clock;
+        this.inspection = DataInspection.of(config);
+        this.generation = inspection.generation();
     }
 
-    /// Creates what is missing and locks all of them.
+    /// Inspects the directories, then creates what is missing and locks all of them.
     ///
-    /// @throws StartupException a directory is in use or belongs to another cluster or node, or one
-    ///   that the node cannot do without cannot be written
+    /// @throws StartupException [DataInspection] rejects them, one is in use, or one that the node
+    ///   cannot do without cannot be written
     static DataDirectories open(BrokerConfig config, Clock clock) {
         var opened = new DataDirectories(config, clock);
         try {
@@ -63,8 +70,7 @@ final class DataDirectories implements AutoCloseable {
         for (var path : config.logDirs()) {
             directories.add(open(path, refusals));
         }
-        identity = identityOf(usable());
-        boolean hasRun = identity.isPresent();
+        boolean hasRun = identity().isPresent();
         boolean hasMetadata =
                 directories.stream()
                         .noneMatch(
@@ -72,6 +78,10 @@ final class DataDirectories implements AutoCloseable {
         if (!refusals.isEmpty() && !(hasRun && hasMetadata)) {
             throw refusals.getFirst();
         }
+        directories.stream()
+                .filter(dir -> dir.isOnline() && inspection.isOutdated(dir.root()))
+                .forEach(DataDir::markOutdated);
+        readAssignedReplicas();
         watched.addAll(directories);
         watchMetadata();
         for (var dir : watched) {
@@ -82,11 +92,27 @@ final class DataDirectories implements AutoCloseable {
         }
     }
 
+    /// Before the quorum starts and appends to its log.
+    private void readAssignedReplicas() {
+        try {
+            assigned = AssignedReplicas.open(quorumDir(), inspection::hasMetadataUpTo);
+        } catch (IOException e) {
+            throw refusal(
+                    "the metadata in %s cannot be read (%s): check its permissions"
+                            .formatted(quorumDir(), e.getMessage()),
+                    e);
+        }
+    }
+
+    private Path quorumDir() {
+        return config.metadataDir().resolve(DataInspection.QUORUM);
+    }
+
     /// Others may do without one that cannot be used; what is to be said otherwise goes to
     /// `refusals`.
     private DataDir open(Path path, List<StartupException> refusals) {
         try {
-            Files.createDirectories(path);
+            DurableFiles.createDirectories(path);
         } catch (IOException e) {
             refusals.add(
                     refusal(
@@ -136,7 +162,7 @@ final class DataDirectories implements AutoCloseable {
             return;
         }
         try {
-            Files.createDirectories(metadata);
+            DurableFiles.createDirectories(metadata);
             watched.add(
                     DataDir.withoutLogs(
                             metadata, Disk.system(), marks(metadata), reserveBytes(metadata)));
@@ -167,38 +193,13 @@ final class DataDirectories implements AutoCloseable {
         return directories.stream().filter(DataDir::isOnline).map(DataDir::root).toList();
     }
 
-    private Optional<MetaProperties> identityOf(List<Path> paths) {
-        Optional<MetaProperties> first = Optional.empty();
-        for (var path : paths) {
-            var own = MetaProperties.read(path);
-            if (own.isEmpty()) {
-                hasNewOne = true;
-                continue;
-            }
-            if (first.isPresent() && !first.get().clusterId().equals(own.get().clusterId())) {
-                throw new StartupException(
-                        ExitReason.OTHER_CLUSTER,
-                        "%s belongs to cluster %s, but the other data directories to cluster %s: give directories of one cluster"
-                                .formatted(path, own.get().clusterId(), first.get().clusterId()));
-            }
-            first = first.or(() -> own);
-        }
-        first.ifPresent(found -> checkNodeId(found, paths.getFirst()));
-        return first;
-    }
-
-    private void checkNodeId(MetaProperties found, Path path) {
-        int asked = config.nodeId();
-        if (asked >= 0 && asked != found.nodeId()) {
-            throw new StartupException(
-                    ExitReason.OTHER_CLUSTER,
-                    "%s holds the data of node %s, but the settings say node.id=%s: correct the setting, or use another directory"
-                            .formatted(path, found.nodeId(), asked));
-        }
-    }
-
     Optional<MetaProperties> identity() {
-        return identity;
+        return inspection.identity();
+    }
+
+    /// The logs in these directories. The caller closes the store first.
+    LogStore openStore() {
+        return new LogStore(all(), assigned);
     }
 
     /// Those for partitions, the ones that cannot be used included.
@@ -218,10 +219,10 @@ final class DataDirectories implements AutoCloseable {
                 .allMatch(logs -> logs != null && logs.cleanShutdown());
     }
 
-    /// Whether none has taken the place of another: an empty disk keeps no promise that was made
-    /// with the one before.
+    /// Whether none was replaced by an empty disk or an older copy, which would lack acknowledged
+    /// records.
     boolean areTheSame() {
-        return !hasNewOne;
+        return directories.stream().noneMatch(DataDir::isOutdated);
     }
 
     /// Why the node cannot go on now that `directory` is offline; empty if it can.
@@ -247,17 +248,40 @@ final class DataDirectories implements AutoCloseable {
     /// @param metadataId under which that one is known among the voters: tools that add and remove
     ///   voters read it from there
     void claim(String clusterId, int nodeId, Path metadata, Uuid metadataId) {
-        for (var directory : directories) {
-            var root = directory.root();
-            if (directory.isOnline() && MetaProperties.read(root).isEmpty()) {
+        if (generation.filter(own -> own.metadataId().equals(metadataId)).isEmpty()) {
+            generation = Optional.of(new Generation(metadataId, 0, 0));
+        }
+        for (var root : usable()) {
+            if (MetaProperties.read(root).isEmpty()) {
+                deleteGeneration(root);
                 var id = root.equals(metadata) ? metadataId : Uuid.randomUuid();
                 new MetaProperties(clusterId, nodeId, id).write(root);
             }
         }
     }
 
+    /// It is from before an operator deleted `meta.properties`.
+    private static void deleteGeneration(Path root) {
+        Disk.system().delete(root.resolve(Generation.FILE));
+    }
+
+    /// The cluster now knows whether the node has lost records, so the directories count as current
+    /// from here on. A node that stops before this reports them as outdated again.
+    void onRegistered() {
+        registered = true;
+        advanceGeneration();
+    }
+
+    private void advanceGeneration() {
+        generation = generation.map(current -> current.advance(quorumDir(), usable()));
+    }
+
     @Override
     public void close() {
+        if (registered) {
+            registered = false;
+            advanceGeneration(); // A copy taken while the node ran is older from now on.
+        }
         directories.forEach(DataDir::close);
     }
 }

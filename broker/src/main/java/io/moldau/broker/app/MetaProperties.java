@@ -1,14 +1,12 @@
 package io.moldau.broker.app;
 
+import io.moldau.env.DurableFiles;
 import io.moldau.env.TextFile;
 import io.moldau.env.UnreadableTextException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -17,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 ///
 /// @param directoryId tells the directories of one node apart
 record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
-    private static final String FILE = "meta.properties";
+    static final String FILE = "meta.properties";
 
     /// What `directory` says of itself; empty if nothing was ever stored there.
     static Optional<MetaProperties> read(Path directory) {
@@ -74,17 +72,8 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
                 directory.id=%s
                 """
                         .formatted(clusterId, nodeId, directoryId);
-        var temporary = directory.resolve(FILE + ".tmp");
         try {
-            Files.writeString(temporary, text);
-            try (var channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
-            Files.move(
-                    temporary,
-                    directory.resolve(FILE),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.write(directory.resolve(FILE), text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -41,6 +41,7 @@ public final class DataDir implements AutoCloseable {
     private volatile boolean suspected;
     private volatile boolean saidFull;
     private volatile boolean hurried;
+    private volatile boolean outdated;
     private volatile Runnable hurry = () -> {};
 
     private long fullUntilMs = Long.MIN_VALUE;
@@ -94,6 +95,16 @@ public final class DataDir implements AutoCloseable {
     /// Null where it could not be opened, or holds no partitions.
     public @Nullable LogDirectory logs() {
         return logs;
+    }
+
+    /// The node has run without this directory, or with a newer copy of it.
+    public void markOutdated() {
+        outdated = true;
+    }
+
+    /// Whether it may lack records that the node has acknowledged.
+    public boolean isOutdated() {
+        return outdated;
     }
 
     public boolean isOnline() {

@@ -17,9 +17,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,18 +70,9 @@ public final class Partitions {
         this.transactions = new KnownTransactions(() -> image().transactions(), clock);
     }
 
-    /// Takes over the image that the node starts with, and removes logs of partitions that it does
-    /// not keep any more.
+    /// Takes over the image that the node starts with, see [LogStore#reconcile].
     public void start(ClusterImage first) {
-        store.deleteStrays(name -> {
-            var topic = first.topic(name.partition().topic());
-            // Of one whose id is illegible the log directory knows whether it was flushed.
-            return topic != null
-                    && (topic.id().equals(name.topicId()) || name.topicId().equals(Uuid.ZERO_UUID))
-                    && name.partition().partition() < topic.partitions().size()
-                    && isKeptHere(topic.partitions().get(name.partition().partition()));
-        });
-        store.expect(keptHere(first));
+        store.reconcile(nodeId, first);
         var recovery =
                 recoveryThreads == 0
                         ? Recovery.NONE
@@ -111,18 +100,6 @@ public final class Partitions {
 
     Clock clock() {
         return clock;
-    }
-
-    private List<TopicPartition> keptHere(ClusterImage in) {
-        var names = new ArrayList<TopicPartition>();
-        for (var topic : in.topics()) {
-            for (int i = 0; i < topic.partitions().size(); i++) {
-                if (isKeptHere(topic.partitions().get(i))) {
-                    names.add(new TopicPartition(topic.name(), i));
-                }
-            }
-        }
-        return names;
     }
 
     /// A data directory is fit for something else than before. Any thread.
@@ -157,6 +134,7 @@ public final class Partitions {
 
     /// Follows a change of the metadata. On the thread that applies it; quick.
     public void onPublished(ClusterImage before, ClusterImage after) {
+        store.onMetadata(after);
         after.topicChangesSince(before)
                 .forEach(change -> {
                     if (change.before() != null

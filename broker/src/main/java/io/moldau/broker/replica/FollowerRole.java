@@ -231,6 +231,11 @@ final class FollowerRole implements Role, FollowedPartition {
         switch (effect) {
             case FollowerEffect.Open open -> open(open);
             case FollowerEffect.Append(var records) -> append(records);
+            case FollowerEffect.TruncateTo(var offset)
+                    when offset <= keeper.log().logStartOffset() && hasCommittedFrom(offset) ->
+                    setAsideAndStartAt(offset);
+            case FollowerEffect.StartFreshAt(var offset) when hasCommittedFrom(offset) ->
+                    setAsideAndStartAt(offset);
             case FollowerEffect.TruncateTo(var offset) -> {
                 LOGGER.atInfo()
                         .addKeyValue("partition", context)
@@ -250,6 +255,16 @@ final class FollowerRole implements Role, FollowedPartition {
             case FollowerEffect.HighWatermark(var offset) -> highWatermark.follow(offset);
             case FollowerEffect.LogStart(var offset) -> keeper.log().advanceLogStart(offset);
         }
+    }
+
+    private boolean hasCommittedFrom(long offset) {
+        return highWatermark.offset() > Math.max(offset, keeper.log().logStartOffset());
+    }
+
+    /// The leader has none of this log, as when it was elected with an empty disk. This may be the
+    /// last copy of committed records, so it is not deleted.
+    private void setAsideAndStartAt(long offset) {
+        keeper.setAsideAndStartAt(offset, "the leader's log lacks its committed records");
     }
 
     /// Whoever is to join the ISR says nothing before its disk keeps the log start: what was

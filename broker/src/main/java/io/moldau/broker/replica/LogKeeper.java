@@ -321,6 +321,13 @@ public final class LogKeeper {
         promisedEnd = offset;
     }
 
+    /// Continues with an empty log that starts at `offset`, and keeps the files of this one.
+    void setAsideAndStartAt(long offset, String reason) {
+        store.setAside(name, log(), reason);
+        log = null;
+        startFreshAt(offset);
+    }
+
     /// Asks for a flush unless one is under way; its end starts the next one if more has come
     /// meanwhile.
     @SuppressWarnings("CatchingUnchecked") // Whatever it is, who waits for the flush hears of it.

@@ -61,6 +61,9 @@ public interface LogProvider {
     /// Forgets a log whose disk failed; the next [#open] recovers it.
     void abandon(TopicPartition name, PartitionLog log);
 
+    /// Closes a log and keeps its files for an operator; the next [#open] creates an empty log.
+    void setAside(TopicPartition name, PartitionLog log, String reason);
+
     /// Removes a log's files.
     void delete(TopicPartition name, PartitionLog log);
 

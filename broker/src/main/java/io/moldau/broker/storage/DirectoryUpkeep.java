@@ -74,6 +74,7 @@ final class DirectoryUpkeep implements AutoCloseable {
 
     private void sweep(LogDirectory logs) {
         logs.closeIdleFiles();
+        logs.forgetRemovedStrays();
         if (logs.isSweepDue() && (remover == null || !remover.isAlive())) {
             remover = thread("remove").start(() -> tend(LogDirectory::sweep));
         }

@@ -10,11 +10,12 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.LogName;
 import io.moldau.log.PartitionLog;
+import io.moldau.metadata.ClusterImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +24,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +41,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
     private static final int OPENINGS_AT_ONCE = 4;
 
     private final List<Place> places;
+    private final AssignedReplicas assigned;
     private final Map<TopicPartition, Place> placeOf = new ConcurrentHashMap<>();
     private final AtomicLong damages = new AtomicLong();
     private final AtomicLong repairs = new AtomicLong();
@@ -86,31 +87,117 @@ public final class LogStore implements LogProvider, AutoCloseable {
 
     /// @param directories at least one of which works
     public LogStore(List<DataDir> directories) {
-        this(directories, directory -> new Flusher("flush-" + directory.root().getFileName()));
+        this(directories, AssignedReplicas.inMemory());
     }
 
-    /// @param threadsOf who waits for a directory's disk
+    /// @param assigned as the node's previous process left it
+    public LogStore(List<DataDir> directories, AssignedReplicas assigned) {
+        this(
+                directories,
+                assigned,
+                directory -> new Flusher("flush-" + directory.root().getFileName()));
+    }
+
+    /// @param threadsOf the threads that wait for a directory's disk
     public LogStore(List<DataDir> directories, Function<DataDir, DiskThreads> threadsOf) {
+        this(directories, AssignedReplicas.inMemory(), threadsOf);
+    }
+
+    public LogStore(
+            List<DataDir> directories,
+            AssignedReplicas assigned,
+            Function<DataDir, DiskThreads> threadsOf) {
+        this.assigned = assigned;
         places = directories.stream().map(dir -> new Place(dir, threadsOf.apply(dir))).toList();
+    }
+
+    /// Compares the directories on disk with the metadata that the node starts with, see
+    /// [Disposition]. To be called before any log is opened.
+    public void reconcile(int nodeId, ClusterImage image) {
+        assigned.onMetadata(image.appliedIndex());
+        var found = new ArrayList<Found>();
         for (var place : places) {
             var logs = place.dir.logs();
             if (logs != null) {
-                logs.partitions().forEach(name -> found(name.partition(), place));
+                logs.partitions().forEach(name -> found.add(new Found(place, logs, name)));
+            }
+        }
+        found.sort(Found.PREFERRED_FIRST);
+        for (var log : found) {
+            int latestEpoch =
+                    log.place().dir.isOutdated()
+                            ? log.logs().latestEpoch(log.name().partition())
+                            : -1;
+            dispose(log, Disposition.of(log.name(), latestEpoch, nodeId, image, assigned));
+        }
+        expectAssigned(nodeId, image);
+    }
+
+    /// A partition directory on disk.
+    private record Found(Place place, LogDirectory logs, LogName name) {
+        /// Of two directories of one partition, the first in this order is used.
+        static final Comparator<Found> PREFERRED_FIRST =
+                Comparator.<Found, Boolean>comparing(
+                                log -> log.name.topicId().equals(Uuid.ZERO_UUID))
+                        .thenComparing(log -> log.place.dir.isOutdated());
+    }
+
+    private void dispose(Found log, Disposition disposition) {
+        var partition = log.name().partition();
+        switch (disposition) {
+            case Disposition.Keep() -> {
+                var first = placeOf.putIfAbsent(partition, log.place());
+                if (first == null) {
+                    log.place().partitions++;
+                } else {
+                    log.logs().setAside(partition, "the partition is also in " + first.dir);
+                }
+            }
+            case Disposition.SetAside(var reason) -> log.logs().setAside(partition, reason);
+            case Disposition.Delete(var reason) -> {
+                LOGGER.atInfo()
+                        .addKeyValue("partition", partition)
+                        .addKeyValue("topicId", log.name().topicId())
+                        .addKeyValue("reason", reason)
+                        .log("deleting partition directory");
+                log.logs().deleteClosedLog(partition);
             }
         }
     }
 
-    private void found(TopicPartition name, Place place) {
-        var first = placeOf.putIfAbsent(name, place);
-        if (first == null) {
-            place.partitions++;
-        } else {
-            LOGGER.atError()
-                    .addKeyValue("partition", name)
-                    .addKeyValue("used", first.dir)
-                    .addKeyValue("ignored", place.dir)
-                    .log("partition found in two data directories, remove one of them");
+    /// While a directory is offline, a partition that is not in the others is assumed to be there.
+    /// Created anew elsewhere it would be empty, and could make its followers truncate.
+    private void expectAssigned(int nodeId, ClusterImage image) {
+        var offline = places.stream().filter(place -> place.dir.logs() == null).findFirst();
+        var current = new HashSet<AssignedReplicas.Id>();
+        for (var topic : image.topics()) {
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                if (topic.partitions().get(i).replicas().contains(nodeId)) {
+                    current.add(new AssignedReplicas.Id(topic.id(), i));
+                    var name = new TopicPartition(topic.name(), i);
+                    if (offline.isPresent() && placeOf.putIfAbsent(name, offline.get()) == null) {
+                        offline.get().partitions++;
+                    }
+                }
+            }
         }
+        current.forEach(assigned::add);
+        if (offline.isEmpty()) { // Otherwise some deletions are still to be carried out.
+            assigned.retain(current);
+        }
+    }
+
+    /// To be called for each later image, before a log is opened or deleted because of it.
+    public void onMetadata(ClusterImage image) {
+        assigned.onMetadata(image.appliedIndex());
+    }
+
+    /// How many stray partition directories there are. Any thread.
+    public int strayCount() {
+        return places.stream()
+                .map(place -> place.dir.logs())
+                .mapToInt(logs -> logs == null ? 0 : logs.strayCount())
+                .sum();
     }
 
     public List<DataDir> directories() {
@@ -140,43 +227,9 @@ public final class LogStore implements LogProvider, AutoCloseable {
         return recovery;
     }
 
-    /// While a directory is missing, what is not in the others is taken to be there: made anew in
-    /// another one it would be empty, and a reason to cut it on other nodes, too.
-    ///
-    /// @param names partitions that were this node's before it started
-    public void expect(Collection<TopicPartition> names) {
-        places.stream()
-                .filter(place -> place.dir.logs() == null)
-                .findFirst()
-                .ifPresent(missing ->
-                        names.forEach(name -> {
-                            if (placeOf.putIfAbsent(name, missing) == null) {
-                                missing.partitions++;
-                            }
-                        }));
-    }
-
-    /// Removes what a deleted topic left behind because the node was down at the time.
-    public void deleteStrays(Predicate<LogName> isAlive) {
-        for (var place : places) {
-            var logs = place.dir.logs();
-            if (logs == null) {
-                continue;
-            }
-            for (var name : new ArrayList<>(logs.partitions())) {
-                if (!isAlive.test(name)) {
-                    LOGGER.atInfo().addKeyValue("partition", name).log("deleting stray log");
-                    logs.deleteStray(name);
-                    if (placeOf.remove(name.partition(), place)) {
-                        place.partitions--;
-                    }
-                }
-            }
-        }
-    }
-
     @Override
     public PartitionLog open(TopicPartition name, Uuid topicId, LogConfig config) {
+        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
         return placeOf.computeIfAbsent(name, _ -> emptiest()).logs().openLog(name, topicId, config);
     }
 
@@ -187,6 +240,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
             LogConfig config,
             BooleanSupplier isWanted,
             Runnable done) {
+        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
         Place place;
         try {
             place = placeOf.computeIfAbsent(name, _ -> emptiest());
@@ -290,9 +344,15 @@ public final class LogStore implements LogProvider, AutoCloseable {
     }
 
     @Override
+    public void setAside(TopicPartition name, PartitionLog log, String reason) {
+        placeOf.get(name).logs().setAside(log, reason);
+    }
+
+    @Override
     public void delete(TopicPartition name, PartitionLog log) {
         var place = placeOf.get(name);
         place.logs().deleteLog(log);
+        assigned.remove(new AssignedReplicas.Id(log.topicId(), name.partition()));
         forget(name);
     }
 
@@ -376,5 +436,6 @@ public final class LogStore implements LogProvider, AutoCloseable {
             }
             place.flusher.close();
         }
+        assigned.close();
     }
 }

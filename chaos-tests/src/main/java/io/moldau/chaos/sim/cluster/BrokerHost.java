@@ -1,5 +1,6 @@
 package io.moldau.chaos.sim.cluster;
 
+import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.chaos.sim.disk.NodeDisk;
 import io.moldau.chaos.sim.judge.ReplicaView;
 import io.moldau.chaos.sim.metadata.Member;
@@ -11,6 +12,9 @@ import java.util.function.Consumer;
 /// What a broker needs of the node that runs it.
 interface BrokerHost extends Peer, Member {
     NodeDisk disk();
+
+    /// Kept across restarts, and lost with the disk.
+    AssignedReplicas assignedReplicas();
 
     /// Whether syncs take long at the moment.
     boolean hasSlowDisk();

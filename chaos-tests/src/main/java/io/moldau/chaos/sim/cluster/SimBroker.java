@@ -89,7 +89,8 @@ public final class SimBroker implements ClusterAccess {
                 new Partitions(
                         node.id(),
                         shards,
-                        new LogStore(List.of(dataDir), _ -> this::runOnDisk),
+                        new LogStore(
+                                List.of(dataDir), node.assignedReplicas(), _ -> this::runOnDisk),
                         clock,
                         topic -> node.disk().logConfig(settings.logConfig(topic)),
                         (topic, in) -> world.rules().minIsr(topic, in, settings));

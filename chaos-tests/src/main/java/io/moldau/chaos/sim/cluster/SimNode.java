@@ -1,6 +1,7 @@
 package io.moldau.chaos.sim.cluster;
 
 import io.grpc.ServerServiceDefinition;
+import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.chaos.sim.controller.ControlledNode;
 import io.moldau.chaos.sim.controller.SimSession;
 import io.moldau.chaos.sim.disk.NodeDisk;
@@ -48,6 +49,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
 
     private Uuid incarnation = Uuid.ZERO_UUID;
     private Uuid directoryId;
+    private AssignedReplicas assignedReplicas = AssignedReplicas.inMemory();
     private boolean clean = true;
     private boolean shuttingDown;
     private @Nullable Runnable whenStoppable;
@@ -160,6 +162,11 @@ public final class SimNode implements BrokerHost, ControlledNode {
     @Override
     public NodeDisk disk() {
         return disk;
+    }
+
+    @Override
+    public AssignedReplicas assignedReplicas() {
+        return assignedReplicas;
     }
 
     /// What the process runs; null while it does not, or has yet to learn what the metadata says.
@@ -408,6 +415,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
         stop();
         clean = false;
         directoryId = new Uuid(id, 1 + life);
+        assignedReplicas = AssignedReplicas.inMemory();
         disk.replace();
     }
 

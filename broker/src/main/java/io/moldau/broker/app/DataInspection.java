@@ -1,0 +1,247 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.quorum.Identity;
+import io.moldau.quorum.QuorumStartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/// Checks that a node's directories are Moldau's and belong together. It creates, locks and writes
+/// nothing, so it can run beside a running node.
+public final class DataInspection {
+    static final String QUORUM = "quorum";
+
+    /// Every log segment and snapshot reaches it.
+    private static final long ANY_INDEX = -1;
+
+    private final BrokerConfig config;
+    private final Path quorum;
+
+    /// The log directories that a node has used, in the order of `log.dirs`.
+    private final Map<Path, MetaProperties> used = new LinkedHashMap<>();
+
+    private final Map<Path, Generation> generations = new LinkedHashMap<>();
+    private Optional<Identity> metadata = Optional.empty();
+    private Optional<Generation> generation = Optional.empty();
+
+    private DataInspection(BrokerConfig config) {
+        this.config = config;
+        this.quorum = config.metadataDir().resolve(QUORUM);
+    }
+
+    /// @throws StartupException the node must not start on these directories
+    public static DataInspection of(BrokerConfig config) {
+        var inspection = new DataInspection(config);
+        inspection.rejectKafka();
+        inspection.read();
+        inspection.checkOwners();
+        inspection.checkMetadataIsPresent();
+        inspection.generations.forEach(inspection::checkGeneration);
+        return inspection;
+    }
+
+    /// The cluster that the data belongs to; empty for a new node.
+    public Optional<String> clusterId() {
+        return metadata.map(Identity::clusterId);
+    }
+
+    /// The node that the data belongs to; empty for a new node.
+    public OptionalInt nodeId() {
+        return metadata.stream().mapToInt(Identity::nodeId).findFirst();
+    }
+
+    /// Whether a log directory may lack records that the node has acknowledged: it is new, an older
+    /// copy, or was missing at the last start.
+    public boolean isOutdated(Path logDir) {
+        long number = generations.containsKey(logDir) ? generations.get(logDir).number() : 0;
+        return !used.containsKey(logDir)
+                || number < generation.map(Generation::completed).orElse(0L);
+    }
+
+    Optional<MetaProperties> identity() {
+        return used.values().stream().findFirst();
+    }
+
+    Optional<Generation> generation() {
+        return generation;
+    }
+
+    /// Whether the metadata log on disk reaches `index`.
+    boolean hasMetadataUpTo(long index) throws IOException {
+        return metadata.isPresent() && metadata.get().hasLogUpTo(quorum, index);
+    }
+
+    private void rejectKafka() {
+        var directories = new LinkedHashSet<>(config.logDirs());
+        directories.add(config.metadataDir());
+        for (var directory : directories) {
+            boolean isLogDir = config.logDirs().contains(directory);
+            var evidence = KafkaDirectory.evidenceIn(directory, isLogDir, config.metadataDir());
+            if (!evidence.isEmpty()) {
+                throw rejected(
+                        "%s is a directory of Apache Kafka (found %s), and Moldau cannot read Kafka's metadata; nothing was changed: set %s to an empty directory, and copy the topics with a tool such as MirrorMaker"
+                                .formatted(
+                                        directory,
+                                        String.join(", ", evidence),
+                                        isLogDir ? "log.dirs or --data" : "metadata.log.dir"));
+            }
+        }
+    }
+
+    private void read() {
+        metadata = metadataIn(quorum);
+        generation = Generation.read(quorum);
+        // One that is not writable stays offline, and is checked when it is back.
+        for (var directory : config.logDirs().stream().filter(Files::isWritable).toList()) {
+            MetaProperties.read(directory)
+                    .ifPresent(identity -> {
+                        used.put(directory, identity);
+                        Generation.read(directory)
+                                .ifPresent(own -> generations.put(directory, own));
+                    });
+        }
+    }
+
+    /// Empty also while the node belongs to no cluster.
+    private static Optional<Identity> metadataIn(Path quorum) {
+        try {
+            return Identity.find(quorum).filter(identity -> identity.clusterId() != null);
+        } catch (QuorumStartException e) {
+            throw new StartupException(ExitReason.DATA_DIRECTORY, e.getMessage(), e);
+        } catch (IOException e) {
+            throw unreadable(quorum, e);
+        }
+    }
+
+    private static StartupException unreadable(Path quorum, IOException cause) {
+        return new StartupException(
+                ExitReason.DATA_DIRECTORY,
+                "the metadata in %s cannot be read (%s): check its permissions"
+                        .formatted(quorum, cause.getMessage()),
+                cause);
+    }
+
+    private record Owner(Path directory, String clusterId, int nodeId) {}
+
+    private void checkOwners() {
+        var ofLogs =
+                used.entrySet().stream()
+                        .map(dir ->
+                                new Owner(
+                                        dir.getKey(),
+                                        dir.getValue().clusterId(),
+                                        dir.getValue().nodeId()));
+        var ofMetadata =
+                metadata.stream()
+                        .map(own ->
+                                new Owner(
+                                        quorum,
+                                        Objects.requireNonNull(own.clusterId()),
+                                        own.nodeId()));
+        List<Owner> owners = Stream.concat(ofLogs, ofMetadata).toList();
+        owners.forEach(owner -> checkSameOwner(owners.getFirst(), owner));
+        if (!owners.isEmpty()
+                && config.nodeId() >= 0
+                && config.nodeId() != owners.getFirst().nodeId()) {
+            throw new StartupException(
+                    ExitReason.OTHER_CLUSTER,
+                    "%s holds the data of node %s, but the settings say node.id=%s: correct the setting, or use another directory"
+                            .formatted(
+                                    owners.getFirst().directory(),
+                                    owners.getFirst().nodeId(),
+                                    config.nodeId()));
+        }
+    }
+
+    private static void checkSameOwner(Owner first, Owner other) {
+        if (!other.clusterId().equals(first.clusterId())) {
+            throw new StartupException(
+                    ExitReason.OTHER_CLUSTER,
+                    "%s belongs to cluster %s, but %s to cluster %s: give directories of one cluster"
+                            .formatted(
+                                    other.directory(),
+                                    other.clusterId(),
+                                    first.directory(),
+                                    first.clusterId()));
+        }
+        if (other.nodeId() != first.nodeId()) {
+            throw new StartupException(
+                    ExitReason.OTHER_CLUSTER,
+                    "%s holds the data of node %s, but %s that of node %s: give directories of one node"
+                            .formatted(
+                                    other.directory(),
+                                    other.nodeId(),
+                                    first.directory(),
+                                    first.nodeId()));
+        }
+    }
+
+    /// A log directory is marked as used only after the first metadata entry is committed.
+    private void checkMetadataIsPresent() {
+        try {
+            if (used.isEmpty() || hasMetadataUpTo(ANY_INDEX)) {
+                return;
+            }
+        } catch (IOException e) {
+            throw unreadable(quorum, e);
+        }
+        for (var directory : used.keySet()) {
+            if (!directory.equals(config.metadataDir())
+                    && metadataIn(directory.resolve(QUORUM)).isPresent()) {
+                throw rejected(
+                        "the metadata is expected in %s but is in %s; nothing was changed: check whether the disks are swapped, or set metadata.log.dir=%s"
+                                .formatted(config.metadataDir(), directory, directory));
+            }
+        }
+        var first = used.entrySet().iterator().next();
+        throw rejected(
+                "%s holds data of node %s of cluster %s, but the metadata in %s is missing or unreadable; nothing was changed: mount or restore that directory. If it is lost, %s"
+                        .formatted(
+                                first.getKey(),
+                                first.getValue().nodeId(),
+                                first.getValue().clusterId(),
+                                quorum,
+                                override(used.keySet().stream())));
+    }
+
+    private void checkGeneration(Path directory, Generation found) {
+        if (!found.metadataId().equals(metadata.orElseThrow().directoryId())) {
+            throw rejected(
+                    "%s was last used with another metadata directory (id %s) than %s (id %s); nothing was changed: use the disks that belong together. To use it anyway, %s"
+                            .formatted(
+                                    directory,
+                                    found.metadataId(),
+                                    quorum,
+                                    metadata.get().directoryId(),
+                                    override(Stream.of(directory))));
+        }
+        long known = generation.map(Generation::number).orElse(0L);
+        if (found.number() > known) {
+            var newer =
+                    generations.keySet().stream()
+                            .filter(other -> generations.get(other).number() > known);
+            throw rejected(
+                    "the metadata in %s (generation %s) is older than %s (generation %s), as after a restore from a backup; nothing was changed: put the current metadata back. To use the older metadata anyway, %s"
+                            .formatted(quorum, known, directory, found.number(), override(newer)));
+        }
+    }
+
+    private static String override(Stream<Path> directories) {
+        var files = directories.map(directory -> directory.resolve(MetaProperties.FILE).toString());
+        return "delete %s; partitions that the metadata does not know are then set aside"
+                .formatted(String.join(" and ", files.toList()));
+    }
+
+    private static StartupException rejected(String message) {
+        return new StartupException(ExitReason.DATA_DIRECTORY, message);
+    }
+}

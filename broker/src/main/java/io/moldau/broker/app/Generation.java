@@ -1,0 +1,82 @@
+package io.moldau.broker.app;
+
+import io.moldau.env.DurableFiles;
+import io.moldau.env.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// `generation.properties`: a counter in the metadata directory and in each log directory, which
+/// shows when one of them is an older copy than the others. It advances when the node has
+/// registered and when it stops.
+///
+/// @param metadataId the id of the metadata directory that the directory was last used with
+/// @param number the latest generation
+/// @param completed the latest generation that was written to all online log directories
+record Generation(Uuid metadataId, long number, long completed) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Generation.class);
+    static final String FILE = "generation.properties";
+
+    /// Empty for a new directory, and for one of an earlier release.
+    static Optional<Generation> read(Path directory) {
+        var file = directory.resolve(FILE);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try {
+            var values = TextFile.properties(file);
+            return Optional.of(
+                    new Generation(
+                            Uuid.fromString(values.getOrDefault("metadata.directory.id", "")),
+                            Long.parseLong(values.get("generation")),
+                            Long.parseLong(values.get("completed"))));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StartupException(
+                    ExitReason.DATA_DIRECTORY,
+                    "%s cannot be read (%s): check its permissions, or delete it if it is corrupt"
+                            .formatted(file, e.getMessage()),
+                    e);
+        }
+    }
+
+    /// Writes the next generation. The metadata directory is written first and last, so that a
+    /// crash or a failed write in between makes no directory look older than it is.
+    Generation advance(Path quorum, List<Path> logDirs) {
+        var begun = new Generation(metadataId, number + 1, completed);
+        if (!begun.write(quorum)) {
+            return this;
+        }
+        var next = new Generation(metadataId, begun.number, begun.number);
+        boolean written = true;
+        for (var directory : logDirs) {
+            written &= next.write(directory);
+        }
+        return written && next.write(quorum) ? next : begun;
+    }
+
+    /// A node starts and stops on a full disk too.
+    private boolean write(Path directory) {
+        var text =
+                """
+                metadata.directory.id=%s
+                generation=%s
+                completed=%s
+                """
+                        .formatted(metadataId, number, completed);
+        try {
+            DurableFiles.write(directory.resolve(FILE), text);
+            return true;
+        } catch (IOException e) {
+            LOGGER.atWarn()
+                    .addKeyValue("directory", directory)
+                    .addKeyValue("reason", e.getMessage())
+                    .log("generation not written");
+            return false;
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.moldau.broker.storage;
+
+import io.moldau.env.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The replicas that this node's metadata has assigned to it and whose directories it has not
+/// deleted yet. A replica that is listed here and absent from later metadata was deleted or moved.
+///
+/// The file lies beside the metadata log, so that both are copied, restored and lost together. It
+/// is written in the background; a missing entry only causes a directory to be set aside instead of
+/// deleted. Thread-safe.
+///
+/// ```
+/// 1742                        index in the metadata log that the list is based on
+/// 5Qm7w0aXQ1m3cyGqT5a2Gw 0    topic id and partition
+/// ```
+public final class AssignedReplicas implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(AssignedReplicas.class);
+    private static final String FILE = "assigned-replicas";
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
+
+    /// Changes within this time share one write.
+    private static final long WRITE_DELAY_MS = 20;
+
+    /// A partition of one topic, whatever the topic's name.
+    record Id(Uuid topicId, int partition) {}
+
+    /// The metadata log on disk, before this start has appended to it.
+    public interface MetadataLog {
+        boolean reaches(long index) throws IOException;
+    }
+
+    private final Set<Id> replicas = ConcurrentHashMap.newKeySet();
+    private final @Nullable Path file;
+    private final SharedWrite writes =
+            new SharedWrite(
+                    CompletableFuture.delayedExecutor(
+                            WRITE_DELAY_MS, TimeUnit.MILLISECONDS, Thread::startVirtualThread),
+                    this::write);
+    private volatile long metadataIndex;
+    private volatile boolean dirty;
+    private volatile boolean closed;
+
+    private AssignedReplicas(@Nullable Path file) {
+        this.file = file;
+    }
+
+    /// An empty list that is not stored.
+    public static AssignedReplicas inMemory() {
+        return new AssignedReplicas(null);
+    }
+
+    /// Reads the list. It is discarded if it is corrupt or newer than the metadata log: a topic
+    /// that is missing from a shortened log was not deleted.
+    ///
+    /// @param directory of the metadata log
+    public static AssignedReplicas open(Path directory, MetadataLog log) throws IOException {
+        var file = directory.resolve(FILE);
+        var assigned = new AssignedReplicas(file);
+        try {
+            var lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+            if (lines.isEmpty() || !log.reaches(Long.parseLong(lines.getFirst()))) {
+                return discard(file, "it is newer than the metadata log");
+            }
+            lines.stream().skip(1).map(AssignedReplicas::parse).forEach(assigned.replicas::add);
+            return assigned;
+        } catch (NoSuchFileException _) {
+            return assigned;
+        } catch (IllegalArgumentException e) {
+            return discard(file, "it is corrupt: " + e.getMessage());
+        }
+    }
+
+    private static Id parse(String line) {
+        var fields = line.split(" ", -1);
+        if (fields.length != 2) {
+            throw new IllegalArgumentException("a line does not have two fields");
+        }
+        return new Id(Uuid.fromString(fields[0]), Integer.parseInt(fields[1]));
+    }
+
+    /// Durably, because the log will grow past the list's index again.
+    private static AssignedReplicas discard(Path file, String reason) throws IOException {
+        LOGGER.atWarn()
+                .addKeyValue("file", file)
+                .addKeyValue("reason", reason)
+                .log("list of assigned replicas discarded");
+        Files.delete(file);
+        DurableFiles.sync(file.toAbsolutePath().getParent());
+        return new AssignedReplicas(file);
+    }
+
+    /// To be called before any replica of the image at `index` is added.
+    void onMetadata(long index) {
+        metadataIndex = index;
+    }
+
+    boolean contains(Id replica) {
+        return replicas.contains(replica);
+    }
+
+    void add(Id replica) {
+        if (replicas.add(replica)) {
+            onChanged();
+        }
+    }
+
+    void remove(Id replica) {
+        if (replicas.remove(replica)) {
+            onChanged();
+        }
+    }
+
+    void retain(Set<Id> kept) {
+        if (replicas.retainAll(kept)) {
+            onChanged();
+        }
+    }
+
+    private void onChanged() {
+        dirty = true;
+        if (file != null && !closed) {
+            writes.ask(() -> {});
+        }
+    }
+
+    private void write() {
+        if (file == null || !dirty) {
+            return;
+        }
+        dirty = false;
+        var lines = new StringBuilder();
+        for (var replica : replicas) {
+            lines.append(replica.topicId()).append(' ').append(replica.partition()).append('\n');
+        }
+        try {
+            // The index is read last, so that it covers every replica in the list.
+            DurableFiles.write(file, metadataIndex + "\n" + lines);
+        } catch (IOException e) {
+            dirty = true;
+            LOGGER.atWarn()
+                    .addKeyValue("file", file)
+                    .setCause(e)
+                    .log("list of assigned replicas not written");
+        }
+    }
+
+    /// Waits for pending changes to be written, unless the disk hangs.
+    @Override
+    public void close() {
+        closed = true;
+        if (file != null) {
+            var written = new CompletableFuture<Boolean>();
+            writes.ask(() -> written.complete(true));
+            written.completeOnTimeout(false, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+        }
+    }
+}

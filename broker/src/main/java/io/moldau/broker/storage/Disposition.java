@@ -1,0 +1,53 @@
+package io.moldau.broker.storage;
+
+import io.moldau.log.LogName;
+import io.moldau.metadata.ClusterImage;
+import org.apache.kafka.common.Uuid;
+
+/// What becomes of a partition directory that is not open. This is the only place that decides to
+/// delete one: the metadata must have assigned the replica to this node, and no longer do so.
+sealed interface Disposition {
+    record Keep() implements Disposition {}
+
+    record Delete(String reason) implements Disposition {}
+
+    record SetAside(String reason) implements Disposition {}
+
+    /// @param latestEpoch the latest leader epoch in the log; -1 if it is not to be compared
+    static Disposition of(
+            LogName log,
+            int latestEpoch,
+            int nodeId,
+            ClusterImage image,
+            AssignedReplicas assigned) {
+        int index = log.partition().partition();
+        var topic = image.topic(log.partition().topic());
+        boolean isAssigned =
+                topic != null
+                        && topic.hasPartition(index)
+                        && topic.partitions().get(index).replicas().contains(nodeId);
+        if (log.topicId().equals(Uuid.ZERO_UUID)) {
+            // The log directory decides when it opens the log, by whether it was ever flushed.
+            return isAssigned ? new Keep() : new SetAside("its topic id is missing or corrupt");
+        }
+        boolean wasAssigned = assigned.contains(new AssignedReplicas.Id(log.topicId(), index));
+        var owner = image.topic(log.topicId());
+        if (owner == null) {
+            return wasAssigned
+                    ? new Delete("its topic was deleted")
+                    : new SetAside("the metadata has no record of its topic id");
+        }
+        if (!owner.name().equals(log.partition().topic())) {
+            return new SetAside("its topic id belongs to topic " + owner.name());
+        }
+        if (isAssigned) {
+            // Otherwise its later records would be taken for corrupt, and truncated.
+            return latestEpoch > owner.partitions().get(index).leaderEpoch()
+                    ? new SetAside("it has a later leader epoch than the metadata")
+                    : new Keep();
+        }
+        return wasAssigned && owner.hasPartition(index)
+                ? new Delete("its replica was moved to another node")
+                : new SetAside("the metadata has no record of this replica on this node");
+    }
+}

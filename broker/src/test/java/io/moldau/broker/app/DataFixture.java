@@ -1,0 +1,213 @@
+package io.moldau.broker.app;
+
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.Sources;
+import io.moldau.env.Clock;
+import io.moldau.env.Disk;
+import io.moldau.log.StrayLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/// Nodes on given directories, and the files in those directories.
+final class DataFixture {
+    static final String KAFKA_CLUSTER = "gX0h1ClH4S2ecmaXFAHPdg";
+
+    /// As Kafka 4.3.1 writes it.
+    static final String KRAFT_META_PROPERTIES =
+            """
+            #
+            #Sat Dec 26 04:24:10 UTC 2026
+            node.id=1
+            directory.id=ZjIfe9IdcpTmbNpMsSgWrw
+            version=1
+            cluster.id=gX0h1ClH4S2ecmaXFAHPdg
+            """;
+
+    private DataFixture() {}
+
+    static BrokerConfig config(Map<String, String> more, Path... logDirs) {
+        var settings = new HashMap<String, String>();
+        settings.put("listeners", "PLAINTEXT://127.0.0.1:0");
+        settings.put("cluster.listen", "127.0.0.1:0");
+        settings.put("admin.listen", "none");
+        settings.put("disk.reserve.bytes", "0");
+        settings.put("num.network.threads", "1");
+        settings.put("num.io.threads", "1");
+        settings.put(
+                "log.dirs",
+                Arrays.stream(logDirs).map(Path::toString).collect(Collectors.joining(",")));
+        settings.putAll(more);
+        return BrokerConfig.load(Sources.of(settings));
+    }
+
+    static BrokerNode start(Path... logDirs) {
+        return start(Map.of(), logDirs);
+    }
+
+    static BrokerNode start(Map<String, String> more, Path... logDirs) {
+        return BrokerNode.start(config(more, logDirs), Clock.system());
+    }
+
+    private static Map<String, Object> client(BrokerNode node) {
+        return Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + node.listeners().getFirst().port(),
+                "enable.metrics.push",
+                false);
+    }
+
+    static Admin admin(BrokerNode node) {
+        return Admin.create(client(node));
+    }
+
+    /// Creates a topic of two partitions, and writes the value `<tag>/<topic>-<partition>;` to
+    /// each.
+    static void createAndFill(BrokerNode node, String topic, String tag) throws Exception {
+        createTopic(node, new NewTopic(topic, 2, (short) 1));
+        for (int partition = 0; partition < 2; partition++) {
+            produce(node, topic, partition, value(tag, topic, partition));
+        }
+    }
+
+    static String value(String tag, String topic, int partition) {
+        return "%s/%s-%s;".formatted(tag, topic, partition);
+    }
+
+    static void createTopic(BrokerNode node, NewTopic topic) throws Exception {
+        try (var admin = admin(node)) {
+            admin.createTopics(List.of(topic)).all().get();
+        }
+    }
+
+    static void delete(BrokerNode node, String topic) throws Exception {
+        try (var admin = admin(node)) {
+            admin.deleteTopics(List.of(topic)).all().get();
+        }
+    }
+
+    static void produce(BrokerNode node, String topic, int partition, String value)
+            throws Exception {
+        try (var producer =
+                new KafkaProducer<>(client(node), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, partition, null, value)).get();
+        }
+    }
+
+    static List<String> consume(BrokerNode node, String topic, int index) {
+        var settings = new HashMap<>(client(node));
+        settings.put("fetch.max.wait.ms", 10);
+        try (var consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            var partition = new TopicPartition(topic, index);
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(List.of(partition));
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            var values = new ArrayList<String>();
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(20))
+                                .forEach(record -> values.add(record.value()));
+                        return consumer.position(partition) >= end;
+                    });
+            return values;
+        }
+    }
+
+    /// A stopped KRaft node's directory with one partition.
+    static void writeKafkaDirectory(Path directory) throws IOException {
+        write(directory.resolve("meta.properties"), KRAFT_META_PROPERTIES);
+        write(directory.resolve("bootstrap.checkpoint"), "bootstrap");
+        write(directory.resolve("__cluster_metadata-0/00000000000000000000.log"), "metadata");
+        write(directory.resolve("orders-0/00000000000000000000.log"), value("kafka", "orders", 0));
+        write(
+                directory.resolve("orders-0/partition.metadata"),
+                "version: 0\ntopic_id: 5Qm7w0aXQ1m3cyGqT5a2Gw");
+    }
+
+    static void write(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+    }
+
+    /// Every path below `root`, with its content.
+    static Map<String, String> contents(Path root) throws IOException {
+        var contents = new TreeMap<String, String>();
+        for (var path : walk(root)) {
+            contents.put(
+                    root.relativize(path).toString(),
+                    Files.isDirectory(path)
+                            ? ""
+                            : Files.readString(path, StandardCharsets.ISO_8859_1));
+        }
+        return contents;
+    }
+
+    /// The bytes of all segments below `root` that are not about to be deleted.
+    static String records(Path root) throws IOException {
+        var bytes = new StringBuilder();
+        for (var path : walk(root)) {
+            if (path.toString().endsWith(".log")
+                    && !path.getParent().toString().endsWith("-delete")) {
+                bytes.append(Files.readString(path, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return bytes.toString();
+    }
+
+    /// The former names of the stray directories.
+    static List<String> strays(Path... logDirs) {
+        return Arrays.stream(logDirs)
+                .flatMap(directory -> StrayLog.in(Disk.system(), directory).stream())
+                .map(StrayLog::partition)
+                .toList();
+    }
+
+    /// Replaces `target` with a copy of `source`.
+    static void copy(Path source, Path target) throws IOException {
+        remove(target);
+        Files.createDirectories(target.getParent());
+        for (var path : walk(source)) {
+            Files.copy(path, target.resolve(source.relativize(path)));
+        }
+    }
+
+    static void remove(Path root) throws IOException {
+        if (Files.exists(root)) {
+            for (var path : walk(root).reversed()) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    private static List<Path> walk(Path root) {
+        try (var paths = Files.walk(root)) {
+            return paths.sorted(Comparator.naturalOrder()).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
