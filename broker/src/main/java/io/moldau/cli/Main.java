@@ -24,8 +24,8 @@ import picocli.CommandLine.ParameterException;
             "",
             "moldau COMMAND --help explains one command. MOLDAU_BOOTSTRAP=HOST:PORT says where the broker is.",
             "Exit status: 0 done, 1 failed, 2 not understood, 3 bad setting, 4 address in use,",
-            "5 data directory in use or not writable, 6 data of another cluster, 7 no Java 25,",
-            "8 stopped by a mistake of its own."
+            "5 data directory in use, not writable or rejected, 6 data of another cluster or node,",
+            "7 no Java 25, 8 stopped by a mistake of its own."
         })
 public final class Main implements Callable<Integer>, InSession {
     private static final Optional<String> NO_ADVICE = Optional.empty();
@@ -45,6 +45,7 @@ public final class Main implements Callable<Integer>, InSession {
                     "top",
                     "users",
                     "acls",
+                    "strays",
                     "generate");
 
     private final Session session;
@@ -90,6 +91,7 @@ public final class Main implements Callable<Integer>, InSession {
             case "top" -> new TopCommand();
             case "users" -> new UsersCommand();
             case "acls" -> new AclsCommand();
+            case "strays" -> new StraysCommand();
             case "generate" -> new GenerateCommand();
             default -> throw new IllegalArgumentException("no command " + name);
         };
