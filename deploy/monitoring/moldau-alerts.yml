@@ -80,6 +80,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: damaged records were found on a disk"
 
+      - alert: MoldauStrayPartitions
+        expr: moldau_log_stray_partitions > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $value }} partition directories were set aside"
+
       - alert: MoldauDescriptorsRunOut
         expr: >
           process_open_fds{job="moldau"} > 0.8 * process_max_fds

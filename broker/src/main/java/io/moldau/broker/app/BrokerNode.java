@@ -20,7 +20,6 @@ import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.Cleaner;
 import io.moldau.broker.storage.CleanerLimits;
-import io.moldau.broker.storage.LogStore;
 import io.moldau.broker.storage.Maintenance;
 import io.moldau.broker.storage.Scrubber;
 import io.moldau.broker.txn.TransactionCoordinator;
@@ -163,6 +162,7 @@ public final class BrokerNode implements AutoCloseable {
                         clean));
         report(settings);
         LastStop.forget(config.metadataDir());
+        directories.onRegistered();
         groups.start();
         transactions.start();
         var view =
@@ -229,7 +229,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private Partitions openPartitions(
             DataDirectories directories, Shards shards, ConfigService settings) {
-        var store = opened(new LogStore(directories.all()));
+        var store = opened(directories.openStore());
         var partitions =
                 new Partitions(
                         nodeId(),

@@ -153,6 +153,11 @@ record OperatorView(
     }
 
     @Override
+    public int strayPartitions() {
+        return partitionsHere.store().strayCount();
+    }
+
+    @Override
     public long damagesFound() {
         return partitionsHere.store().damagesFound();
     }

@@ -48,6 +48,9 @@ final class LogMetrics {
     }
 
     private void damage() {
+        Gauge.builder("moldau.log.stray.partitions", node, NodeFigures::strayPartitions)
+                .description("Partition directories that were set aside instead of deleted")
+                .register(into);
         FunctionCounter.builder("moldau.log.damages", node, NodeFigures::damagesFound)
                 .description("How often damage was found in a log")
                 .register(into);

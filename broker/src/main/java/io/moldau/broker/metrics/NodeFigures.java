@@ -39,6 +39,11 @@ public interface NodeFigures {
     /// How often damage was found in a log since the start.
     long damagesFound();
 
+    /// Partition directories that were set aside and that no operator has removed yet.
+    default int strayPartitions() {
+        return 0;
+    }
+
     /// How often damaged records were taken away to be fetched again.
     long repairsBegun();
 
