@@ -3,6 +3,7 @@ package io.moldau.cli;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ListenerSpec;
+import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.net.BoundListener;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +35,10 @@ final class Banner {
                                 "  node %s, ready %s".formatted(node.nodeId(), sinceStart())));
         line(session, lines, "data", dataDirectories());
         line(session, lines, "cluster", cluster());
-        line(session, lines, "clients", String.join(", ", addresses()));
+        line(session, lines, "clients", clients());
+        if (config.role() == NodeRole.CONTROLLER) {
+            return String.join("\n", lines) + "\n";
+        }
         line(session, lines, "durable", durability());
         line(session, lines, "memory", memory());
         var options = ClientLine.options(config, node.listeners());
@@ -55,7 +59,8 @@ final class Banner {
                 .addKeyValue("clusterId", node.clusterId())
                 .addKeyValue("cluster", others())
                 .addKeyValue("dataDirectories", dataDirectories())
-                .addKeyValue("clients", String.join(", ", addresses()))
+                .addKeyValue("role", config.role().description())
+                .addKeyValue("clients", clients())
                 .addKeyValue("durable", durability())
                 .addKeyValue("memory", memory())
                 .log("serving");
@@ -77,8 +82,18 @@ final class Banner {
                                 summary.nodeIds().stream()
                                         .map(String::valueOf)
                                         .collect(Collectors.joining(" ")),
-                                summary.votes() ? "votes" : "listens",
+                                (summary.votes() ? "votes" : "listens") + role(),
                                 port);
+    }
+
+    private String role() {
+        return config.role() == NodeRole.COMBINED ? "" : " (" + config.role().description() + ")";
+    }
+
+    private String clients() {
+        return config.role() == NodeRole.CONTROLLER
+                ? "none; clients connect to the brokers"
+                : String.join(", ", addresses());
     }
 
     private String dataDirectories() {

@@ -4,7 +4,9 @@ import io.moldau.cli.text.Table;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,22 @@ import picocli.CommandLine.Command;
             UpgradeCommand.class
         })
 final class ClusterCommand extends CommandGroup {
+    private static final int QUORUM_TIMEOUT_MS = 3_000;
+
+    /// The leader of the metadata quorum. `DescribeCluster` names a broker instead if the leader is
+    /// controller-only; that broker is the fallback where the quorum cannot be described.
+    private static @Nullable Integer activeController(Admin admin, @Nullable Node described)
+            throws InterruptedException {
+        Integer fallback = described == null ? null : described.id();
+        try {
+            var options = new DescribeMetadataQuorumOptions().timeoutMs(QUORUM_TIMEOUT_MS);
+            int leader = admin.describeMetadataQuorum(options).quorumInfo().get().leaderId();
+            return leader < 0 ? fallback : Integer.valueOf(leader);
+        } catch (ExecutionException unavailable) {
+            return fallback;
+        }
+    }
+
     @Command(name = "info", description = "Cluster id, controller, and how many of what there is.")
     static final class Overview extends AdminCommand {
         @Override
@@ -27,10 +45,10 @@ final class ClusterCommand extends CommandGroup {
             var cluster = admin.describeCluster();
             var topics =
                     admin.describeTopics(admin.listTopics().names().get()).allTopicNames().get();
-            var controller = cluster.controller().get();
+            var controller = activeController(admin, cluster.controller().get());
             var facts = new LinkedHashMap<String, Object>();
             facts.put("clusterId", cluster.clusterId().get());
-            facts.put("controller", controller == null ? null : controller.id());
+            facts.put("controller", controller);
             facts.put("nodes", cluster.nodes().get().size());
             facts.put("topics", topics.size());
             facts.put(
@@ -54,7 +72,7 @@ final class ClusterCommand extends CommandGroup {
         @Override
         void run(Admin admin) throws Exception {
             var cluster = admin.describeCluster();
-            var controller = cluster.controller().get();
+            var controller = activeController(admin, cluster.controller().get());
             var table = new Table("id", "host", "port", "rack", "controller");
             cluster.nodes().get().stream()
                     .sorted(Comparator.comparingInt(Node::id))
@@ -64,7 +82,7 @@ final class ClusterCommand extends CommandGroup {
                                     node.host(),
                                     node.port(),
                                     node.rack(),
-                                    controller != null && node.id() == controller.id()));
+                                    controller != null && node.id() == controller));
             print(table, "No node is alive.");
         }
     }

@@ -1,18 +1,25 @@
 package io.moldau.cli;
 
+import io.moldau.metadata.NodeEndpoint;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 
 /// The nodes of a cluster and what they hold, asked for at one moment.
+///
+/// @param nodes the brokers, including fenced ones
 record ClusterState(List<Node> nodes, QuorumInfo quorum, Collection<TopicDescription> topics) {
+    private static final long SILENT_MS = 3_000;
+
     static ClusterState ask(Admin admin) throws Exception {
         var cluster =
                 admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
@@ -24,14 +31,52 @@ record ClusterState(List<Node> nodes, QuorumInfo quorum, Collection<TopicDescrip
                 admin.describeTopics(names).allTopicNames().get().values());
     }
 
+    /// The brokers and the controller-only nodes, by id.
+    List<Node> all() {
+        var controllers =
+                quorum.nodes().values().stream()
+                        .filter(member ->
+                                nodes.stream().noneMatch(node -> node.id() == member.nodeId()))
+                        .filter(member ->
+                                member.endpoints().stream().anyMatch(ClusterState::isController))
+                        .map(this::controller);
+        return Stream.concat(nodes.stream(), controllers)
+                .sorted(Comparator.comparingInt(Node::id))
+                .toList();
+    }
+
+    private static boolean isController(RaftVoterEndpoint endpoint) {
+        return endpoint.listener().equalsIgnoreCase(NodeEndpoint.CONTROLLER_ONLY);
+    }
+
+    /// The protocol has no fenced flag for controllers; one counts as fenced if it has not
+    /// responded to the quorum's leader recently.
+    private Node controller(QuorumInfo.Node member) {
+        var endpoint = member.endpoints().getFirst();
+        boolean silent =
+                lastContactMs(quorum.leaderId()) - lastContactMs(member.nodeId()) > SILENT_MS;
+        return new Node(member.nodeId(), endpoint.host(), endpoint.port(), null, silent);
+    }
+
+    private long lastContactMs(int id) {
+        return voter(id)
+                .or(() -> listener(id))
+                .map(state -> state.lastFetchTimestamp().orElse(0))
+                .orElse(0L);
+    }
+
+    boolean isBroker(int id) {
+        return nodes.stream().anyMatch(node -> node.id() == id);
+    }
+
     Node node(int id) {
-        return nodes.stream()
+        return all().stream()
                 .filter(node -> node.id() == id)
                 .findFirst()
                 .orElseThrow(() ->
                         CliException.failure(
                                 "There is no node %s; the nodes are %s."
-                                        .formatted(id, nodes.stream().map(Node::id).toList())));
+                                        .formatted(id, all().stream().map(Node::id).toList())));
     }
 
     Optional<QuorumInfo.ReplicaState> voter(int id) {

@@ -53,14 +53,15 @@ final class NodesCommand extends CommandGroup {
                             "lag",
                             "leads",
                             "replicas",
-                            "disks");
+                            "disks",
+                            "broker");
             var alive =
                     cluster.nodes().stream()
                             .filter(node -> !node.isFenced())
                             .map(Node::id)
                             .toList();
             var disks = DiskStates.ask(admin, alive);
-            for (var node : cluster.nodes()) {
+            for (var node : cluster.all()) {
                 var member = cluster.voter(node.id()).or(() -> cluster.listener(node.id()));
                 table.row(
                         node.id(),
@@ -72,7 +73,8 @@ final class NodesCommand extends CommandGroup {
                         member.map(state -> lag(cluster.quorum(), state)).orElse(null),
                         cluster.ledBy(node.id()),
                         cluster.replicasOn(node.id()),
-                        disks.get(node.id()));
+                        disks.get(node.id()),
+                        cluster.isBroker(node.id()));
             }
             print(table, "The cluster has no nodes.");
         }

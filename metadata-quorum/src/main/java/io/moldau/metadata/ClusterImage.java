@@ -190,6 +190,11 @@ public final class ClusterImage {
         return parts.nodes;
     }
 
+    /// The registered nodes without the controller-only ones.
+    public List<NodeImage> brokers() {
+        return parts.nodes.values().stream().filter(NodeImage::isBroker).toList();
+    }
+
     public @Nullable NodeImage node(int id) {
         return parts.nodes.get(id);
     }

@@ -8,4 +8,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 ///   dialled is to be told
 /// @param port as advertised, or the bound one
 public record NodeEndpoint(
-        String listener, String host, int port, SecurityProtocol securityProtocol) {}
+        String listener, String host, int port, SecurityProtocol securityProtocol) {
+    /// The name of the only endpoint of a controller-only node: its port between nodes. Client
+    /// listeners have upper-case names, so no client is ever sent there.
+    public static final String CONTROLLER_ONLY = "controller";
+}

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param fenced true while it may lead nothing and be in no ISR
 /// @param shuttingDown true once it has begun to stop in order: it may keep what it alone leads,
 ///   and takes on nothing
-/// @param observerOnly true while an operator's word keeps it from voting in the metadata quorum
+/// @param observerOnly true if it must not be promoted to a voter of the metadata quorum: it is
+///   broker-only, or an operator removed its vote
 /// @param featureLevel the highest level of commands that it can decide
 public record NodeImage(
         int id,
@@ -30,6 +31,11 @@ public record NodeImage(
     /// True if it may lead partitions and be in their ISR.
     public boolean eligible() {
         return !fenced && !shuttingDown;
+    }
+
+    /// False for a controller-only node, which must not be assigned replicas or listed to clients.
+    public boolean isBroker() {
+        return endpoint(NodeEndpoint.CONTROLLER_ONLY) == null;
     }
 
     NodeImage withState(boolean nowFenced, boolean nowShuttingDown) {

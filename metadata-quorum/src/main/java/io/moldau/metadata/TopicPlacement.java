@@ -22,8 +22,10 @@ public final class TopicPlacement {
     /// something else, or is for the metadata to refuse or to place on nodes that are away.
     public static MetadataCommand placed(MetadataCommand command, ClusterImage image) {
         return switch (command) {
-            case CreateTopic create when create.assignment().isEmpty() -> placed(create, image);
-            case CreatePartitions grow when grow.assignment().isEmpty() -> placed(grow, image);
+            case CreateTopic create when create.assignment().isEmpty() ->
+                    placed(create, BrokerOnlyPlacement.brokersOf(image));
+            case CreatePartitions grow when grow.assignment().isEmpty() ->
+                    placed(grow, BrokerOnlyPlacement.brokersOf(image));
             default -> command;
         };
     }

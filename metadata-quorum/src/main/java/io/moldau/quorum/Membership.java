@@ -118,6 +118,14 @@ public final class Membership {
         return asVoter ? listening.thenCompose(_ -> promote(member)) : listening;
     }
 
+    /// Notes the address at which a member has restarted, until it registers again. A voter
+    /// announces its address with its vote requests; a listener sends none.
+    public void restartedAt(Member member) {
+        if (member.address() != null) {
+            addresses.heardFrom(member.peerId(), member.address());
+        }
+    }
+
     /// Makes a listener a voter.
     public CompletableFuture<Void> promote(Member member) {
         return change(roles -> roles.votes(member) ? roles : roles.withVoter(member));

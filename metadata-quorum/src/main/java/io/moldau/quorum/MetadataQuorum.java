@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.metadata.BrokerOnlyPlacement;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImageListener;
@@ -143,7 +144,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// decided it for 10 s.
     @Override
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        return submitter.submit(command);
+        return BrokerOnlyPlacement.submit(command, image(), submitter::submit);
     }
 
     /// Completes when [#image()] is at least as new as anything that was acknowledged to anyone,

@@ -98,9 +98,10 @@ public final class BrokerNode implements AutoCloseable {
                 LastStop.keptAll(config.metadataDir(), directories.closedInOrder())
                         && directories.areTheSame();
         cluster = opened(ClusterPart.start(config, directories.identity(), failure));
-        config = config.withNodeId(cluster.nodeId());
+        config = cluster.config().withNodeId(cluster.nodeId());
         quorum = cluster.quorum();
         directories.claim(clusterId(), nodeId(), config.metadataDir(), cluster.directoryId());
+        RoleEnforcement.checkReplicas(nodeId(), config.role(), quorum.image());
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);
         security.follow(settings);
@@ -143,7 +144,7 @@ public final class BrokerNode implements AutoCloseable {
                         duties.visibility(),
                         new QuorumVoters(cluster),
                         security);
-        if (quorum.image().nodes().isEmpty()) {
+        if (quorum.image().brokers().isEmpty()) {
             quorum.submit(settings.founding()).join();
         }
         answers.run();
@@ -159,7 +160,12 @@ public final class BrokerNode implements AutoCloseable {
                         endpoint.listeners(),
                         cluster.directoryId(),
                         cluster.address(),
-                        clean));
+                        clean,
+                        RoleEnforcement.beforeSession(
+                                nodeId(),
+                                config.role(),
+                                cluster.summary().votes(),
+                                quorum.image())));
         report(settings);
         LastStop.forget(config.metadataDir());
         directories.onRegistered();

@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
+import io.moldau.broker.config.NodeRole;
 import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
@@ -13,6 +14,7 @@ import io.moldau.quorum.QuorumConfig;
 import io.moldau.quorum.bootstrap.Bootstrap;
 import io.moldau.quorum.bootstrap.BootstrapException;
 import io.moldau.quorum.bootstrap.Formation;
+import io.moldau.quorum.bootstrap.FoundingRules;
 import io.moldau.quorum.bootstrap.Greeting;
 import io.moldau.quorum.bootstrap.JoinAttempt;
 import io.moldau.quorum.bootstrap.MembershipCheck;
@@ -49,6 +51,7 @@ final class ClusterPart implements AutoCloseable {
 
     private static final String UNKNOWN_NAMES_KEPT_S = "1";
 
+    private final ClusterPlan plan;
     private final BrokerConfig config;
     private final ClusterConfig settings;
     private final OwnAddress own;
@@ -73,14 +76,15 @@ final class ClusterPart implements AutoCloseable {
     record PeerLink(PeerServer server, PeerChannels channels) {}
 
     private ClusterPart(
-            BrokerConfig config,
+            ClusterPlan plan,
             Optional<MetaProperties> identity,
             CompletableFuture<String> failure) {
-        this.config = config;
+        this.plan = plan;
+        this.config = plan.config();
         this.settings = config.cluster();
         this.own = new OwnAddress(settings);
         this.failure = failure;
-        this.directory = config.metadataDir().resolve(QUORUM_FOLDER);
+        this.directory = quorumDirectory(config);
         var known = identityOf(directory);
         this.directoryId = known.directoryId();
         this.hasMetadata = known.clusterId() != null;
@@ -106,7 +110,16 @@ final class ClusterPart implements AutoCloseable {
             BrokerConfig config,
             Optional<MetaProperties> identity,
             CompletableFuture<String> failure) {
-        var part = new ClusterPart(config, identity, failure);
+        var plan = ClusterPlan.of(config);
+        var listen = plan.config().cluster().listen();
+        if (!listen.equals(config.cluster().listen())) {
+            LOGGER.atInfo()
+                    .addKeyValue("address", listen)
+                    .log(
+                            "keeping the port between nodes that this data directory was created"
+                                    + " with; set cluster.listen to change it");
+        }
+        var part = new ClusterPart(plan, identity, failure);
         try {
             part.start();
             return part;
@@ -130,7 +143,11 @@ final class ClusterPart implements AutoCloseable {
 
     /// Whether the node was started before, so that the cluster may have other settings for it.
     static boolean isKnown(BrokerConfig config) {
-        return Files.exists(config.metadataDir().resolve(QUORUM_FOLDER));
+        return Files.exists(quorumDirectory(config));
+    }
+
+    static Path quorumDirectory(BrokerConfig config) {
+        return config.metadataDir().resolve(QUORUM_FOLDER);
     }
 
     private static Identity identityOf(Path directory) {
@@ -169,6 +186,9 @@ final class ClusterPart implements AutoCloseable {
             gather();
             startPlaced();
         }
+        if (summary().nodeIds().size() == 1) {
+            plan.errorIfAlone().ifPresent(error -> LOGGER.atError().log(error));
+        }
     }
 
     private void openPort() {
@@ -204,7 +224,12 @@ final class ClusterPart implements AutoCloseable {
                         asked.clusterId(),
                         own.bySettings(port()),
                         port(),
-                        own.named());
+                        own.named(),
+                        new FoundingRules(
+                                settings.joinSetting(),
+                                config.role() == NodeRole.BROKER,
+                                settings.isPartialList(),
+                                settings.votersNamed()));
         var bootstrap = new Bootstrap(directory, stored, question, peers.channels());
         service = new MembershipService(peers.channels(), bootstrap::greet);
         peers.server().serve(service.bindService());
@@ -271,6 +296,7 @@ final class ClusterPart implements AutoCloseable {
         opened(
                 JoinAttempt.of(
                         self,
+                        config.role() == NodeRole.BROKER,
                         place,
                         own.named(),
                         link.orElseThrow().channels(),
@@ -363,6 +389,11 @@ final class ClusterPart implements AutoCloseable {
                         .toList(),
                 voters.stream().anyMatch(voter -> voter.directoryId().equals(directoryId)),
                 closedToOthers ? Optional.empty() : Optional.of(self.address()));
+    }
+
+    /// The settings that the node runs with, see [ClusterPlan#config].
+    BrokerConfig config() {
+        return config;
     }
 
     MetadataQuorum quorum() {

@@ -53,7 +53,7 @@ record OwnAddress(ClusterConfig settings) {
                 .orElseGet(() -> new PeerAddress(localHost(), port));
     }
 
-    /// `cluster.join`.
+    /// `cluster.join`, or the controllers that Kafka's settings name.
     List<PeerAddress> named() {
         return settings.join().stream()
                 .map(address -> new PeerAddress(address.host(), address.port()))

@@ -96,6 +96,11 @@ final class QuorumMembers implements Members {
     }
 
     @Override
+    public void restartedAt(Peer peer) {
+        quorum.membership().restartedAt(member(peer));
+    }
+
+    @Override
     public CompletableFuture<Void> addListener(Peer peer) {
         return quorum.membership().add(member(peer), false);
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.api.VoterChanges;
+import io.moldau.broker.config.CommonSettings;
 import io.moldau.metadata.MetadataCommand.ObserveOnly;
 import io.moldau.quorum.bootstrap.MembershipService;
 import io.moldau.quorum.bootstrap.MembershipService.Change;
@@ -21,6 +22,17 @@ record QuorumVoters(ClusterPart cluster) implements VoterChanges {
 
     @Override
     public CompletableFuture<Result> addVoter(int nodeId, Optional<Uuid> directoryId) {
+        boolean votes =
+                cluster.quorum().membership().voters().stream()
+                        .anyMatch(voter -> voter.nodeId() == nodeId);
+        if (!votes && CommonSettings.isBrokerOnly(nodeId, cluster.quorum().image())) {
+            return CompletableFuture.completedFuture(
+                    new Result(
+                            Errors.INVALID_REQUEST,
+                            ("Node %s has process.roles=broker and cannot vote; restart it with"
+                                            + " process.roles=broker,controller first.")
+                                    .formatted(nodeId)));
+        }
         return remembered(nodeId, false, () -> change(Change.PROMOTE, nodeId, directoryId));
     }
 

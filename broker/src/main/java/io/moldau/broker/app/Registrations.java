@@ -1,7 +1,9 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.net.BoundListener;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.peer.PeerAddress;
@@ -21,15 +23,27 @@ final class Registrations {
             List<BoundListener> listeners,
             Uuid directoryId,
             PeerAddress clusterAddress,
-            boolean clean) {
+            boolean clean,
+            List<MetadataCommand> beforeSession) {
         return new Registration(
                 config.nodeId(),
                 Uuid.randomUuid(),
                 directoryId,
-                endpoints(config, listeners),
+                config.role() == NodeRole.CONTROLLER
+                        ? List.of(controllerEndpoint(config, clusterAddress))
+                        : endpoints(config, listeners),
                 new NodeAddress(clusterAddress.host(), clusterAddress.port()),
                 config.rack().orElse(null),
-                clean);
+                clean,
+                beforeSession);
+    }
+
+    private static NodeEndpoint controllerEndpoint(BrokerConfig config, PeerAddress address) {
+        return new NodeEndpoint(
+                NodeEndpoint.CONTROLLER_ONLY,
+                address.host(),
+                address.port(),
+                config.controllerListeners().getFirst().securityProtocol());
     }
 
     /// What clients are told of each listener. One that is bound everywhere and advertises nothing

@@ -44,7 +44,8 @@ public final class BrokerConfig {
                         config.getList("listeners"),
                         config.getList("advertised.listeners"),
                         config.getString("listener.security.protocol.map"),
-                        config.getList("controller.listener.names"));
+                        config.getList("controller.listener.names"),
+                        NodeRole.of(config.getList(NodeRole.SETTING)));
         BrokerConfig complete = new BrokerConfig(layers, start, listeners);
         complete.checkTogether();
         return complete;
@@ -52,6 +53,7 @@ public final class BrokerConfig {
 
     /// What no single setting can know to be wrong.
     private void checkTogether() {
+        interBrokerListener();
         cluster();
         if (getInt("group.min.session.timeout.ms") > getInt("group.max.session.timeout.ms")) {
             throw new InvalidSettingException(
@@ -108,6 +110,24 @@ public final class BrokerConfig {
                 listeners);
     }
 
+    /// These settings without `controller.quorum.voters` and `controller.quorum.bootstrap.servers`.
+    public BrokerConfig withoutControllerAddresses() {
+        Map<String, String> settings = new HashMap<>(layers.startedWith());
+        settings.remove(ControllerAddresses.VOTERS);
+        settings.remove(ControllerAddresses.BOOTSTRAP_SERVERS);
+        return new BrokerConfig(
+                new Layers(layers.own(), layers.clusterDefault(), Map.copyOf(settings)),
+                start,
+                listeners);
+    }
+
+    /// The role that the node runs in. A node with a client listener is always a broker: earlier
+    /// releases ran such a node with partitions even under `process.roles=controller`.
+    public NodeRole role() {
+        NodeRole role = NodeRole.of(getList(NodeRole.SETTING));
+        return role == NodeRole.CONTROLLER && !listeners.isEmpty() ? NodeRole.COMBINED : role;
+    }
+
     /// One sentence for each setting that was given and has no effect, or not the one it had.
     public List<String> warnings() {
         return start.warnings();
@@ -126,7 +146,8 @@ public final class BrokerConfig {
         return Plugins.of(getList(Plugins.PATH));
     }
 
-    /// The listeners for clients; controller listeners are not among them.
+    /// The listeners for clients; controller listeners are not among them. Empty on a
+    /// controller-only node.
     public List<ListenerSpec> listeners() {
         return listeners;
     }
@@ -160,8 +181,38 @@ public final class BrokerConfig {
         return with(layers.clusterDefault(), own);
     }
 
-    /// The listener whose advertised address stands for this node where one address must do.
+    /// The listener that Kafka would use between brokers: `inter.broker.listener.name`, otherwise
+    /// the one for `security.inter.broker.protocol`. A controller-only node has only its controller
+    /// listener.
+    ///
+    /// @throws InvalidSettingException the setting matches no listener
     public ListenerSpec interBrokerListener() {
+        if (listeners.isEmpty() || find("inter.broker.listener.name").isPresent()) {
+            return addressListener();
+        }
+        String setting = "security.inter.broker.protocol";
+        String protocol = getString(setting);
+        var named = listeners.stream().filter(spec -> spec.name().equals(protocol)).findFirst();
+        if (!layers.startedWith().containsKey(setting)) {
+            return named.orElseGet(listeners::getFirst);
+        }
+        return named.or(() ->
+                        listeners.stream()
+                                .filter(spec -> spec.securityProtocol().name.equals(protocol))
+                                .findFirst())
+                .orElseThrow(() ->
+                        new InvalidSettingException(
+                                ("%s cannot be %s: no listener uses that protocol; add one to"
+                                                + " listeners, or set inter.broker.listener.name.")
+                                        .formatted(setting, protocol)));
+    }
+
+    /// The listener whose host is the default for the port between nodes. It does not follow
+    /// `security.inter.broker.protocol`, so that an upgrade keeps the node's address.
+    ListenerSpec addressListener() {
+        if (listeners.isEmpty()) {
+            return controllerListeners().getFirst();
+        }
         Optional<String> name = find("inter.broker.listener.name");
         return listeners.stream()
                 .filter(spec -> name.isEmpty() || spec.name().equalsIgnoreCase(name.get()))

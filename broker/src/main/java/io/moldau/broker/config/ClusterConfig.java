@@ -14,17 +14,25 @@ import java.util.regex.Pattern;
 /// @param listen where the port between nodes is bound; an empty host means every interface
 /// @param listenNamed whether somebody asked for it: what was asked for and cannot be had is fatal
 /// @param join the other nodes' addresses, and perhaps this one's; empty for a cluster of one
+/// @param joinSetting the name of the setting that `join` comes from
+/// @param votersNamed how many voters `controller.quorum.voters` names; 0 if it is not used
 /// @param host the name under which the others may know this node, where the settings tell
 /// @param admin where the operator's HTTP port is bound; empty for nowhere
 public record ClusterConfig(
         HostPort listen,
         boolean listenNamed,
         List<HostPort> join,
+        String joinSetting,
+        int votersNamed,
         Optional<String> host,
         Optional<Tls> tls,
         Optional<ClusterSecret> secret,
         Optional<HostPort> admin,
         boolean adminNamed) {
+    /// The port between nodes where neither `cluster.listen` nor Kafka's KRaft settings give one.
+    public static final int DEFAULT_PORT = ClusterKeys.CLUSTER_PORT;
+
+    private static final String JOIN = "cluster.join";
     private static final Pattern LITERAL_ADDRESS = Pattern.compile("[\\d.]+|[0-9a-fA-F:.]*:.*");
     private static final HostPort ADMIN = new HostPort("127.0.0.1", ClusterKeys.ADMIN_PORT);
 
@@ -35,13 +43,24 @@ public record ClusterConfig(
         Optional<HostPort> named =
                 config.find("cluster.listen")
                         .flatMap(text -> ClusterKeys.parse(text, ClusterKeys.CLUSTER_PORT));
-        List<HostPort> join = ClusterKeys.addresses(config.getList("cluster.join"));
+        List<HostPort> explicit = ClusterKeys.addresses(config.getList(JOIN));
+        Optional<ControllerAddresses> controllers =
+                explicit.isEmpty() ? ControllerAddresses.of(config) : Optional.empty();
+        List<HostPort> join =
+                controllers
+                        .filter(addresses -> !addresses.namesOnlySelf(config))
+                        .map(ControllerAddresses::addresses)
+                        .orElse(explicit);
         Optional<String> admin = config.find("admin.listen");
         return new ClusterConfig(
-                named.orElseGet(() -> new HostPort(hostOf(config), ClusterKeys.CLUSTER_PORT)),
-                named.isPresent() || !join.isEmpty(),
+                named.orElseGet(() -> defaultListen(config, controllers)),
+                named.isPresent() || !join.isEmpty() || config.role() == NodeRole.CONTROLLER,
                 join,
-                advertisedHost(config.interBrokerListener()),
+                controllers.map(ControllerAddresses::setting).orElse(JOIN),
+                controllers.map(addresses -> addresses.voters().size()).orElse(0),
+                controllers
+                        .flatMap(addresses -> controllerHost(config, addresses))
+                        .or(() -> advertisedHost(config.addressListener())),
                 tls(config),
                 ClusterSecret.of(config),
                 admin.isEmpty()
@@ -51,11 +70,63 @@ public record ClusterConfig(
                 admin.isPresent());
     }
 
+    /// Whether `join` may name any subset of the controllers, and a different one on each node.
+    public boolean isPartialList() {
+        return joinSetting.equals(ControllerAddresses.BOOTSTRAP_SERVERS);
+    }
+
+    private static HostPort defaultListen(
+            BrokerConfig config, Optional<ControllerAddresses> controllers) {
+        if (controllers.isEmpty() && config.role() != NodeRole.CONTROLLER) {
+            return new HostPort(hostOf(config), DEFAULT_PORT);
+        }
+        var listeners = config.controllerListeners();
+        if (!listeners.isEmpty()) {
+            return new HostPort(listeners.getFirst().host(), listeners.getFirst().port());
+        }
+        if (config.role() == NodeRole.BROKER) {
+            return new HostPort(hostOf(config), brokerPort(config));
+        }
+        // The container images derive `listeners` from the advertised ones, without this one.
+        var addresses = controllers.orElseThrow();
+        int port = addresses.own(config).orElseGet(addresses.addresses()::getFirst).port();
+        return new HostPort(hostOf(config), isClientPort(port, config) ? DEFAULT_PORT : port);
+    }
+
+    /// Depends only on the settings, so that a firewall rule can name it, and on the node id, so
+    /// that several brokers can share a host.
+    private static int brokerPort(BrokerConfig config) {
+        int port =
+                ClusterKeys.BROKER_PORT_FIRST
+                        + Math.max(0, config.nodeId()) % ClusterKeys.BROKER_PORT_COUNT;
+        while (isClientPort(port, config)) {
+            port += ClusterKeys.BROKER_PORT_COUNT;
+        }
+        return port;
+    }
+
+    private static boolean isClientPort(int port, BrokerConfig config) {
+        return config.listeners().stream().anyMatch(listener -> listener.port() == port);
+    }
+
+    /// The name of this node in the list of controllers, or the advertised one.
+    private static Optional<String> controllerHost(
+            BrokerConfig config, ControllerAddresses addresses) {
+        return addresses
+                .own(config)
+                .map(HostPort::host)
+                .filter(host -> !ControllerAddresses.isLocalOnly(host))
+                .or(() ->
+                        config.controllerListeners().stream()
+                                .findFirst()
+                                .flatMap(ClusterConfig::advertisedHost));
+    }
+
     /// The host of the listener that stands for this node. One that is bound everywhere but tells
     /// clients an address of this machine is bound to that: several nodes may share a machine. A
     /// name is not looked up for this, since many machines take their own for loopback.
     private static String hostOf(BrokerConfig config) {
-        ListenerSpec listener = config.interBrokerListener();
+        ListenerSpec listener = config.addressListener();
         if (!Listeners.isEverywhere(listener.host())) {
             return listener.host();
         }

@@ -12,6 +12,11 @@ import org.apache.kafka.common.config.ConfigException;
 /// Reads addresses and durations as the settings between nodes write them.
 final class ClusterKeys {
     static final int CLUSTER_PORT = 9094;
+
+    /// Broker-only nodes use 9700 to 9799, a range that Kafka listeners do not commonly use.
+    static final int BROKER_PORT_FIRST = 9700;
+
+    static final int BROKER_PORT_COUNT = 100;
     static final int ADMIN_PORT = 9644;
     static final String NONE = "none";
     static final String REPLACE_AFTER = "quorum.voter.replace.after.ms";

@@ -30,6 +30,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// values in all files hold once most nodes were started with them. What was changed while running
 /// goes before.
 ///
+/// A controller-only node counts only for [#CONTROLLER_NAMES], and only where no broker sets them:
+/// its file commonly has sample values, such as a retention time, that Kafka never applies.
+///
 /// [#ELECTIONS] are the metadata's own: the files only give the first value.
 public final class CommonSettings {
     private static final String MIN_ISR = "min.insync.replicas";
@@ -84,6 +87,18 @@ public final class CommonSettings {
     private static final Set<String> NAMES =
             TOGETHER.stream().flatMap(List::stream).collect(Collectors.toUnmodifiableSet());
 
+    /// The common settings that Kafka's controller, or this one, reads.
+    private static final Set<String> CONTROLLER_NAMES =
+            Set.of(
+                    "num.partitions",
+                    "default.replication.factor",
+                    "delete.topic.enable",
+                    "broker.session.timeout.ms",
+                    "quorum.voter.replace.after.ms",
+                    "cluster.upgrade.finalize.after.ms",
+                    "auto.leader.rebalance.enable",
+                    "leader.imbalance.check.interval.seconds");
+
     /// Told by each node and decided by none: it must be the same in every file.
     private static final String AUTHORIZER = "authorizer.class.name";
 
@@ -122,6 +137,10 @@ public final class CommonSettings {
         var reports = new TreeMap<Integer, Map<String, String>>();
         image.nodes().keySet().forEach(id -> reports.put(id, reportOf(id, image)));
         reports.put(self, startedWith);
+        var brokers = new ArrayList<Map<String, String>>();
+        var controllers = new ArrayList<Map<String, String>>();
+        reports.forEach((id, report) ->
+                (isControllerOnly(id, report, image) ? controllers : brokers).add(report));
         Set<String> told = new HashSet<>();
         reports.values().forEach(report -> told.addAll(report.keySet()));
         told.retainAll(NAMES);
@@ -130,10 +149,27 @@ public final class CommonSettings {
         }
         for (var names : TOGETHER) {
             if (!Collections.disjoint(names, told)) {
-                agreed.putAll(mostSay(names, reports.values()));
+                var chosen = mostSay(names, brokers);
+                boolean controllersDecide = chosen.isEmpty() && CONTROLLER_NAMES.containsAll(names);
+                agreed.putAll(controllersDecide ? mostSay(names, controllers) : chosen);
             }
         }
         return Map.copyOf(agreed);
+    }
+
+    private static boolean isControllerOnly(
+            int nodeId, Map<String, String> report, ClusterImage image) {
+        var node = image.node(nodeId);
+        return node == null ? roleIn(report) == NodeRole.CONTROLLER : !node.isBroker();
+    }
+
+    /// Whether the node reported `process.roles=broker` at its last start.
+    public static boolean isBrokerOnly(int nodeId, ClusterImage image) {
+        return roleIn(reportOf(nodeId, image)) == NodeRole.BROKER;
+    }
+
+    private static NodeRole roleIn(Map<String, String> settings) {
+        return NodeRole.of(settings.getOrDefault(NodeRole.SETTING, ""));
     }
 
     private static Map<String, String> reportOf(int node, ClusterImage image) {
@@ -202,11 +238,13 @@ public final class CommonSettings {
     static Map<String, String> overruled(
             int self, Map<String, String> startedWith, ClusterImage image) {
         var agreed = agreed(self, startedWith, image);
+        boolean controllerOnly = isControllerOnly(self, startedWith, image);
         Map<String, String> overruled = new TreeMap<>();
         for (var names : TOGETHER) {
             var own = only(names, startedWith);
             var holding = only(names, agreed);
-            if (!own.isEmpty() && !own.equals(holding)) {
+            boolean applies = !controllerOnly || CONTROLLER_NAMES.containsAll(names);
+            if (applies && !own.isEmpty() && !own.equals(holding)) {
                 overruled.put(text(own), text(holding));
             }
         }
@@ -223,7 +261,7 @@ public final class CommonSettings {
     /// Other nodes that ask their access rules, if this one was started without.
     static List<Integer> guardedBeside(
             int self, Map<String, String> startedWith, ClusterImage image) {
-        return hasAuthorizer(startedWith)
+        return hasAuthorizer(startedWith) || isControllerOnly(self, startedWith, image)
                 ? List.of()
                 : image.nodes().keySet().stream()
                         .filter(id -> id != self && hasAuthorizer(reportOf(id, image)))
@@ -259,10 +297,13 @@ public final class CommonSettings {
         return chosen;
     }
 
-    /// The command by which the first node of a cluster gives [#ELECTIONS] their first values.
+    /// The command by which the first node of a cluster gives [#ELECTIONS] their first values. A
+    /// controller-only node leaves those that it does not set to the first broker.
     static AlterConfigs founding(BrokerConfig founder) {
         var first = new ArrayList<MetadataCommand.ConfigChange>();
-        first.add(ifAbsent(MIN_ISR, Integer.toString(founder.getInt(MIN_ISR))));
+        if (founder.role() != NodeRole.CONTROLLER || founder.startedWith().containsKey(MIN_ISR)) {
+            first.add(ifAbsent(MIN_ISR, Integer.toString(founder.getInt(MIN_ISR))));
+        }
         if (founder.getBoolean(UNCLEAN)) {
             first.add(ifAbsent(UNCLEAN, "true"));
         }
@@ -281,7 +322,10 @@ public final class CommonSettings {
             int self, Map<String, String> startedWith, ClusterImage image) {
         var known = reportOf(self, image);
         var changes = new ArrayList<MetadataCommand.ConfigChange>();
-        for (String name : Stream.concat(NAMES.stream(), Stream.of(AUTHORIZER)).sorted().toList()) {
+        for (String name :
+                Stream.concat(NAMES.stream(), Stream.of(AUTHORIZER, NodeRole.SETTING))
+                        .sorted()
+                        .toList()) {
             String own = startedWith.get(name);
             if (own != null && !own.equals(known.get(name))) {
                 changes.add(MetadataCommand.ConfigChange.set(STARTED_WITH + name, own));

@@ -29,11 +29,17 @@ final class Listeners {
             List<String> listeners,
             List<String> advertised,
             String protocolMap,
-            List<String> controllerNames) {
+            List<String> controllerNames,
+            NodeRole role) {
         Set<String> controllers = new HashSet<>();
         controllerNames.forEach(name -> controllers.add(capitals(name)));
         Map<String, Entry> bound = boundByName(listeners);
         checkPorts(bound);
+        if (role == NodeRole.CONTROLLER
+                && !bound.isEmpty()
+                && controllers.containsAll(bound.keySet())) {
+            return List.of();
+        }
         Map<String, Entry> told = advertisedByName(advertised, bound, controllers);
         Map<String, SecurityProtocol> protocols = protocols(protocolMap);
 
@@ -48,7 +54,7 @@ final class Listeners {
                     "No listener is left for clients: listeners="
                             + String.join(",", listeners)
                             + " holds only controller listeners, or none; add one such as"
-                            + " PLAINTEXT://:9092.");
+                            + " PLAINTEXT://:9092, or set process.roles=controller.");
         }
         return List.copyOf(specs);
     }
@@ -61,7 +67,12 @@ final class Listeners {
             List<String> controllerNames) {
         List<String> names = controllerNames.stream().map(Listeners::capitals).toList();
         Map<String, Entry> bound = boundByName(listeners);
-        Map<String, Entry> told = advertisedByName(advertised, bound, Set.copyOf(names));
+        // A controller may share advertised.listeners with the brokers.
+        List<String> own =
+                advertised.stream()
+                        .filter(text -> names.contains(parse("advertised.listeners", text).name()))
+                        .toList();
+        Map<String, Entry> told = advertisedByName(own, bound, Set.copyOf(names));
         return names.stream()
                 .filter(bound::containsKey)
                 .map(name -> spec(bound.get(name), controllerProtocol(name, protocolMap), told))

@@ -35,8 +35,8 @@ final class NetworkSettings {
                                     "security.inter.broker.protocol",
                                     ConfigDef.Type.STRING,
                                     "PLAINTEXT",
-                                    "Accepted, without effect: nodes talk on cluster.listen, and"
-                                            + " cluster.tls.certificate protects that.")
+                                    "Selects the inter-broker listener by its security protocol, if"
+                                            + " inter.broker.listener.name is not set.")
                             .allowing(
                                     ConfigDef.ValidString.in(
                                             "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")),
@@ -48,8 +48,9 @@ final class NetworkSettings {
                     unset(
                             "controller.listener.names",
                             ConfigDef.Type.LIST,
-                            "Listeners that a Kafka controller would open; they are left out here,"
-                                    + " since the metadata quorum is built in."),
+                            "Listeners that are not for clients. With controller.quorum.voters or"
+                                    + " controller.quorum.bootstrap.servers, the first is the port"
+                                    + " between nodes."),
                     ofInt(
                                     "num.network.threads",
                                     Math.clamp(

@@ -21,6 +21,27 @@ final class NodeSettings {
                     ofInt("broker.id", -1, "The older name of node.id.")
                             .allowing(Range.atLeast(-1)),
                     unset(
+                                    NodeRole.SETTING,
+                                    ConfigDef.Type.LIST,
+                                    "broker: the node holds partitions, and never founds a cluster"
+                                            + " or becomes a voter. controller: it votes, holds no"
+                                            + " partitions and has no client listener. Both if not set.")
+                            .allowing(ConfigDef.ValidList.in("broker", "controller")),
+                    ofType(
+                            ControllerAddresses.VOTERS,
+                            ConfigDef.Type.LIST,
+                            "",
+                            "All controllers, as ID@HOST:PORT separated by commas. They found one"
+                                    + " cluster, with the controller listener as the port between"
+                                    + " nodes, and brokers join it. cluster.join takes precedence."),
+                    ofType(
+                            ControllerAddresses.BOOTSTRAP_SERVERS,
+                            ConfigDef.Type.LIST,
+                            "",
+                            "Some or all controllers, as HOST:PORT separated by commas; used like"
+                                    + " controller.quorum.voters if that is not set. A controller"
+                                    + " that names only itself founds the cluster."),
+                    unset(
                             "broker.rack",
                             ConfigDef.Type.STRING,
                             "The rack or zone of this node; replicas of one partition are spread"

@@ -72,11 +72,11 @@ class SettingsFilesTest {
         // then
         assertThat(endpoints(config)).containsExactly("PLAINTEXT :9092 -> localhost:9092");
         assertThat(config.nodeId()).isEqualTo(1);
+        assertThat(config.cluster().listen()).hasToString(":9093");
+        assertThat(config.cluster().join()).isEmpty();
         assertThat(config.warnings())
-                .contains(
-                        "process.roles is not needed: the metadata quorum is built in.",
-                        "controller.quorum.bootstrap.servers is not needed: the metadata quorum is"
-                                + " built in.");
+                .noneMatch(warning -> warning.startsWith("process.roles"))
+                .noneMatch(warning -> warning.startsWith("controller.quorum.bootstrap.servers"));
     }
 
     /// A compose file of Confluent's image, which says nothing of listeners.

@@ -11,7 +11,8 @@ final class Admission {
     private Admission() {}
 
     /// Who asks.
-    record Applicant(Uuid directoryId, OptionalInt nodeId, PeerAddress address) {}
+    record Applicant(
+            Uuid directoryId, OptionalInt nodeId, PeerAddress address, boolean brokerOnly) {}
 
     sealed interface Decision {
         /// It belongs already: the answer to its first request was lost, or it lost its memory of
@@ -33,9 +34,20 @@ final class Admission {
                 return new Decision.Known(member);
             }
         }
-        return applicant.nodeId().isPresent()
-                ? numbered(applicant, applicant.nodeId().getAsInt(), members, promised)
-                : unnumbered(applicant, members, promised);
+        var decision =
+                applicant.nodeId().isPresent()
+                        ? numbered(applicant, applicant.nodeId().getAsInt(), members, promised)
+                        : unnumbered(applicant, members, promised);
+        if (applicant.brokerOnly()
+                && decision instanceof Decision.Replace(var gone, _)
+                && members.voters().contains(gone)) {
+            return new Decision.Refuse(
+                    ("this node would replace node %s, which is a voter of the metadata quorum, but"
+                                    + " it has process.roles=broker: give it another node.id, or set"
+                                    + " process.roles=broker,controller")
+                            .formatted(gone.nodeId()));
+        }
+        return decision;
     }
 
     private static Decision numbered(

@@ -11,7 +11,9 @@ import io.moldau.quorum.bootstrap.StoredMembership.Place;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -57,13 +59,14 @@ public final class Bootstrap {
     /// @param clusterId empty for any
     /// @param address under which others reach it, where the settings tell
     /// @param port on which its port for other nodes is bound
-    /// @param named `cluster.join`
+    /// @param named the addresses of the other nodes, and perhaps its own
     public record Asked(
             OptionalInt nodeId,
             Optional<String> clusterId,
             Optional<PeerAddress> address,
             int port,
-            List<PeerAddress> named) {}
+            List<PeerAddress> named,
+            FoundingRules rules) {}
 
     private sealed interface Event {
         record Replied(PeerAddress address, Greeter.Reply reply) implements Event {}
@@ -86,7 +89,8 @@ public final class Bootstrap {
                                 asked.clusterId(),
                                 asked.address(),
                                 Uuid.randomUuid().toString()),
-                        asked.named());
+                        asked.named(),
+                        asked.rules());
         this.greeting = discovery.greeting();
     }
 
@@ -117,7 +121,7 @@ public final class Bootstrap {
     }
 
     private void askThoseThatAreIdle() {
-        for (var address : asked.named()) {
+        for (var address : discovery.addresses()) {
             if (underWay.add(address)) {
                 var _ =
                         greeter.ask(address, ANSWER_TIMEOUT_MS)
@@ -156,12 +160,45 @@ public final class Bootstrap {
                 report(why);
                 yield Optional.empty();
             }
+            case Verdict.Found(var formation) when mayBeSharedName(formation) -> {
+                report(
+                        ("%s leads to this node but also resolves to another address, so there may"
+                                        + " be more controllers: list each controller by its own name")
+                                .formatted(asked.rules().setting()));
+                yield Optional.empty();
+            }
             case Verdict.Found(var formation) -> Optional.of(voterIn(formation));
             case Verdict.Belong(var formation, _) -> Optional.of(voterIn(formation));
             case Verdict.Join(var clusterId, var via) -> join(clusterId, via);
             case Verdict.Refuse(var otherCluster, var sentence) ->
                     throw new BootstrapException(otherCluster, sentence);
         };
+    }
+
+    /// Behind a load balancer or a name with several addresses, each controller could reach only
+    /// itself and found a cluster of one.
+    private boolean mayBeSharedName(Formation formation) {
+        return asked.rules().partialList()
+                && formation.voters().size() == 1
+                && !asked.named().stream().allMatch(Bootstrap::resolvesOnlyToThisMachine);
+    }
+
+    private static boolean resolvesOnlyToThisMachine(PeerAddress name) {
+        try {
+            for (var address : InetAddress.getAllByName(name.host())) {
+                if (!address.isLoopbackAddress()
+                        && NetworkInterface.getByInetAddress(address) == null) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException unresolved) {
+            LOGGER.atDebug()
+                    .addKeyValue("address", name)
+                    .setCause(unresolved)
+                    .log("cannot resolve");
+            return false;
+        }
     }
 
     private Place voterIn(Formation formation) {
@@ -176,6 +213,7 @@ public final class Bootstrap {
                         .setClusterId(clusterId)
                         .setDirectoryId(Wire.of(stored.directoryId()))
                         .setAddress(Wire.of(own))
+                        .setBrokerOnly(asked.rules().brokerOnly())
                         .setFeatureLevel(ClusterImage.FEATURE_LEVEL);
         asked.nodeId().ifPresent(request::setNodeId);
         try {

@@ -27,6 +27,10 @@ import org.apache.kafka.common.Uuid;
 ///
 /// Which spelling of an address an operator chose does not matter: a node is known by its
 /// directory's id, and knows itself by it too.
+///
+/// A broker-only node waits for a cluster and joins it; the others leave it out of the set. With a
+/// partial list ([FoundingRules#partialList]) the set also includes the nodes that the named nodes
+/// name, transitively, so overlapping lists agree on one set.
 public final class ClusterDiscovery {
     /// How many of the first nodes vote; further ones listen until they are needed.
     public static final int VOTERS_MAX = 3;
@@ -35,7 +39,12 @@ public final class ClusterDiscovery {
             Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port);
 
     private final Self self;
-    private final List<PeerAddress> named;
+    private final List<PeerAddress> configured;
+    private final FoundingRules rules;
+
+    /// The configured addresses, followed by those learned from other nodes' partial lists.
+    private List<PeerAddress> named;
+
     private final Map<PeerAddress, Greeting> answers = new LinkedHashMap<>();
     private final Map<PeerAddress, String> silent = new LinkedHashMap<>();
     private Optional<PeerAddress> calledAs = Optional.empty();
@@ -54,16 +63,42 @@ public final class ClusterDiscovery {
             String newClusterId) {}
 
     /// @param named what the operator wrote; this node itself may be among them, or not
-    public ClusterDiscovery(Self self, List<PeerAddress> named) {
+    public ClusterDiscovery(Self self, List<PeerAddress> named, FoundingRules rules) {
         this.self = self;
-        this.named = List.copyOf(named);
-        named.forEach(address -> silent.put(address, "not asked yet"));
+        this.configured = List.copyOf(named);
+        this.rules = rules;
+        this.named = configured;
+        updateAddresses();
+    }
+
+    /// The addresses to send greetings to; may change with every response.
+    public List<PeerAddress> addresses() {
+        return named;
+    }
+
+    /// Computed from the current responses only, so an address is forgotten when the node that
+    /// named it restarts with a corrected list.
+    private void updateAddresses() {
+        var all = new ArrayList<>(configured);
+        for (int i = 0; rules.partialList() && i < all.size(); i++) {
+            var response = answers.get(all.get(i));
+            if (response != null && response.standing() instanceof Waiting(_, var theirs, _)) {
+                theirs.stream().filter(address -> !all.contains(address)).forEach(all::add);
+            }
+        }
+        named = List.copyOf(all);
+        answers.keySet().retainAll(named);
+        silent.keySet().retainAll(named);
+        named.stream()
+                .filter(address -> !answers.containsKey(address))
+                .forEach(address -> silent.putIfAbsent(address, "not asked yet"));
     }
 
     /// The node at `at` said this.
     public Verdict answered(PeerAddress at, Greeting greeting) {
         silent.remove(at);
         answers.put(at, greeting);
+        updateAddresses();
         return verdict();
     }
 
@@ -73,6 +108,7 @@ public final class ClusterDiscovery {
     public Verdict unanswered(PeerAddress at, String why) {
         answers.remove(at);
         silent.put(at, why);
+        updateAddresses();
         return verdict();
     }
 
@@ -88,7 +124,10 @@ public final class ClusterDiscovery {
                 self.nodeId(),
                 self.clusterId(),
                 ownAddress(),
-                new Waiting(silent.isEmpty() ? seen() : Set.of(), named));
+                new Waiting(
+                        silent.isEmpty() && !rules.brokerOnly() ? seen() : Set.of(),
+                        configured,
+                        rules.brokerOnly()));
     }
 
     /// The name under which it was told of itself, or else what its settings say, or else what
@@ -103,13 +142,22 @@ public final class ClusterDiscovery {
     }
 
     private Set<Uuid> seen() {
-        var seen = answers.values().stream().map(Greeting::directoryId).collect(Collectors.toSet());
+        var seen =
+                answers.values().stream()
+                        .filter(node -> !isBrokerOnly(node))
+                        .map(Greeting::directoryId)
+                        .collect(Collectors.toSet());
         seen.add(self.directoryId());
         return seen;
     }
 
+    private static boolean isBrokerOnly(Greeting node) {
+        return node.standing() instanceof Waiting(_, _, var brokerOnly) && brokerOnly;
+    }
+
     private Verdict verdict() {
         return stranger()
+                .or(this::separateClusters)
                 .or(this::cluster)
                 .or(this::sameNumber)
                 .orElseGet(() -> silent.isEmpty() ? complete() : new Verdict.KeepAsking(missing()));
@@ -126,10 +174,14 @@ public final class ClusterDiscovery {
                         new Verdict.Refuse(
                                 true,
                                 ("%s belongs to cluster %s, but the node at %s belongs to cluster"
-                                                + " %s: correct cluster.join, or give the node that does not"
+                                                + " %s: correct %s, or give the node that does not"
                                                 + " belong an empty data directory")
                                         .formatted(
-                                                where, mine.get(), answer.getKey(), theirs.get())));
+                                                where,
+                                                mine.get(),
+                                                answer.getKey(),
+                                                theirs.get(),
+                                                rules.setting())));
             }
             if (mine.isEmpty() && theirs.isPresent()) {
                 mine = theirs;
@@ -137,6 +189,27 @@ public final class ClusterDiscovery {
             }
         }
         return Optional.empty();
+    }
+
+    /// Clusters that were founded separately can have the same configured cluster id.
+    private Optional<Verdict> separateClusters() {
+        var founders = new LinkedHashMap<Set<Uuid>, PeerAddress>();
+        answers.forEach((address, response) -> {
+            if (response.standing() instanceof Formed(var formation, _, _)) {
+                var ids = formation.voters().stream().map(Peer::directoryId);
+                founders.putIfAbsent(ids.collect(Collectors.toSet()), address);
+            }
+        });
+        return founders.size() < 2
+                ? Optional.empty()
+                : Optional.of(
+                        new Verdict.Refuse(
+                                true,
+                                ("the nodes at %s belong to separately founded clusters with the"
+                                                + " same id: name the nodes of only one of them in %s")
+                                        .formatted(
+                                                text(List.copyOf(founders.values())),
+                                                rules.setting())));
     }
 
     private Optional<Verdict> cluster() {
@@ -181,11 +254,23 @@ public final class ClusterDiscovery {
 
     /// Everybody answered; is it the same everybody for each of them?
     private Verdict complete() {
+        if (rules.brokerOnly()) {
+            return new Verdict.KeepAsking(
+                    ("process.roles=broker never founds a cluster, and none of %s has founded one"
+                                    + " yet: at least one of them needs the controller role")
+                            .formatted(text(named)));
+        }
         var seen = seen();
+        if (seen.size() < rules.foundersMin()) {
+            return new Verdict.KeepAsking(
+                    "%s names %s voters, but its addresses lead to %s: give each voter its own address and the controller role"
+                            .formatted(rules.setting(), rules.foundersMin(), seen.size()));
+        }
         for (var answer : answers.entrySet()) {
             var node = answer.getValue();
             if (node.directoryId().equals(self.directoryId())
-                    || !(node.standing() instanceof Waiting(var theirs, var theirNames))) {
+                    || isBrokerOnly(node)
+                    || !(node.standing() instanceof Waiting(var theirs, var theirNames, _))) {
                 continue;
             }
             if (theirs.isEmpty()) {
@@ -195,11 +280,19 @@ public final class ClusterDiscovery {
             }
             if (!theirs.equals(seen)) {
                 return new Verdict.KeepAsking(
-                        "the node at %s was told to join %s and this one %s, which are not the same nodes: give all of them the same cluster.join"
-                                .formatted(answer.getKey(), text(theirNames), text(named)));
+                        "the node at %s was told to join %s and this one %s, which are not the same nodes: give all of them the same %s"
+                                .formatted(
+                                        answer.getKey(),
+                                        text(theirNames),
+                                        text(configured),
+                                        rules.setting()));
             }
         }
         var founder = seen.stream().min(Comparator.naturalOrder()).orElseThrow();
+        if (founder.equals(self.directoryId()) && ownAddress().isEmpty()) {
+            return new Verdict.KeepAsking(
+                    "this node does not know its own address: add it to " + rules.setting());
+        }
         return founder.equals(self.directoryId())
                 ? new Verdict.Found(formation(seen))
                 : new Verdict.KeepAsking(
@@ -219,8 +312,13 @@ public final class ClusterDiscovery {
                 silent.entrySet().stream()
                         .map(address -> "%s (%s)".formatted(address.getKey(), address.getValue()))
                         .collect(Collectors.joining(", "));
-        return "%s of the %s addresses in cluster.join %s not answered: %s"
-                .formatted(silent.size(), named.size(), silent.size() == 1 ? "has" : "have", who);
+        return "%s of the %s addresses in %s %s not answered: %s"
+                .formatted(
+                        silent.size(),
+                        named.size(),
+                        rules.setting(),
+                        silent.size() == 1 ? "has" : "have",
+                        who);
     }
 
     private static String text(List<PeerAddress> addresses) {
@@ -275,7 +373,9 @@ public final class ClusterDiscovery {
         var order = new LinkedHashMap<Uuid, PeerAddress>();
         for (var address : named) {
             var answer = answers.get(address);
-            order.putIfAbsent(answer.directoryId(), answer.address().orElse(address));
+            if (!isBrokerOnly(answer)) {
+                order.putIfAbsent(answer.directoryId(), answer.address().orElse(address));
+            }
         }
         boolean selfIsNamed = order.keySet().containsAll(seen);
         order.put(self.directoryId(), ownAddress().orElseThrow());

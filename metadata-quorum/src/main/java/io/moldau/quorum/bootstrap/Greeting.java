@@ -27,7 +27,9 @@ public record Greeting(
     /// @param seen the directories behind all addresses that it was given, and its own; empty until
     ///   each has answered
     /// @param named those addresses
-    public record Waiting(Set<Uuid> seen, List<PeerAddress> named) implements Standing {}
+    /// @param brokerOnly it takes no part in founding a cluster
+    public record Waiting(Set<Uuid> seen, List<PeerAddress> named, boolean brokerOnly)
+            implements Standing {}
 
     /// It belongs to a cluster.
     ///

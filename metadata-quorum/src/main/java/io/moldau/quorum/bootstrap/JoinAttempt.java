@@ -22,6 +22,7 @@ public final class JoinAttempt implements AutoCloseable {
     private static final long PAUSE_MS = 100;
 
     private final Peer self;
+    private final boolean brokerOnly;
     private final String clusterId;
     private final List<PeerAddress> members;
     private final PeerChannels channels;
@@ -30,11 +31,13 @@ public final class JoinAttempt implements AutoCloseable {
 
     private JoinAttempt(
             Peer self,
+            boolean brokerOnly,
             String clusterId,
             List<PeerAddress> members,
             PeerChannels channels,
             Consumer<String> refused) {
         this.self = self;
+        this.brokerOnly = brokerOnly;
         this.clusterId = clusterId;
         this.members = members;
         this.channels = channels;
@@ -46,6 +49,7 @@ public final class JoinAttempt implements AutoCloseable {
     /// @param refused told in one sentence that the node has no place after all
     public static JoinAttempt of(
             Peer self,
+            boolean brokerOnly,
             StoredMembership.Place place,
             List<PeerAddress> named,
             PeerChannels channels,
@@ -55,7 +59,13 @@ public final class JoinAttempt implements AutoCloseable {
         members.addAll(named);
         members.remove(self.address());
         var arrival =
-                new JoinAttempt(self, place.clusterId(), List.copyOf(members), channels, refused);
+                new JoinAttempt(
+                        self,
+                        brokerOnly,
+                        place.clusterId(),
+                        List.copyOf(members),
+                        channels,
+                        refused);
         arrival.thread.start();
         return arrival;
     }
@@ -68,6 +78,7 @@ public final class JoinAttempt implements AutoCloseable {
                         .setNodeId(self.nodeId())
                         .setAddress(Wire.of(self.address()))
                         .setReady(true)
+                        .setBrokerOnly(brokerOnly)
                         .setFeatureLevel(ClusterImage.FEATURE_LEVEL)
                         .build();
         try {

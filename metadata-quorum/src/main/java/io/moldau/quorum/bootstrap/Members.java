@@ -29,6 +29,9 @@ public interface Members {
     /// What every node of the cluster must know.
     int featureLevel();
 
+    /// A member has restarted, possibly at another address.
+    void restartedAt(Peer peer);
+
     CompletableFuture<Void> addListener(Peer peer);
 
     /// `gone` belongs no longer and `peer` listens in its place.

@@ -129,9 +129,15 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                         request.hasNodeId()
                                 ? OptionalInt.of(request.getNodeId())
                                 : OptionalInt.empty(),
-                        Wire.from(request.getAddress()));
+                        Wire.from(request.getAddress()),
+                        request.getBrokerOnly());
         here.onFirstGuest().run();
         var decision = Admission.decide(applicant, here.members(), reservations);
+        if (request.getReady() && decision instanceof Admission.Decision.Known(var member)) {
+            here.members()
+                    .restartedAt(
+                            new Peer(member.nodeId(), member.directoryId(), applicant.address()));
+        }
         return request.getReady() ? carryOut(decision, here) : promise(decision, here);
     }
 

@@ -75,9 +75,10 @@ final class Wire {
         greeting.clusterId().ifPresent(wire::setClusterId);
         greeting.address().ifPresent(address -> wire.setAddress(of(address)));
         switch (greeting.standing()) {
-            case Greeting.Waiting(var seen, var named) ->
+            case Greeting.Waiting(var seen, var named, var brokerOnly) ->
                     wire.setWaiting(
                             Waiting.newBuilder()
+                                    .setBrokerOnly(brokerOnly)
                                     .addAllSeen(seen.stream().map(Wire::of).toList())
                                     .addAllNamed(named.stream().map(Wire::of).toList()));
             case Greeting.Formed(var formation, var members, var leads) ->
@@ -108,6 +109,7 @@ final class Wire {
         var waiting = wire.getWaiting();
         return new Greeting.Waiting(
                 waiting.getSeenList().stream().map(Wire::from).collect(Collectors.toSet()),
-                waiting.getNamedList().stream().map(Wire::from).toList());
+                waiting.getNamedList().stream().map(Wire::from).toList(),
+                waiting.getBrokerOnly());
     }
 }

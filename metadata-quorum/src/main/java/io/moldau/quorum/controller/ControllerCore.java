@@ -9,6 +9,7 @@ import io.moldau.quorum.controller.ControllerEvent.MembershipChanged;
 import io.moldau.quorum.controller.ControllerEvent.Probed;
 import io.moldau.quorum.controller.ControllerEvent.SessionBroken;
 import io.moldau.quorum.controller.ControllerEvent.SessionOpened;
+import io.moldau.quorum.controller.ControllerEvent.SettingsChanged;
 import io.moldau.quorum.controller.ControllerEvent.Tick;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,7 @@ public final class ControllerCore {
                 voters.membership(membership, image);
                 features.membership(membership);
             }
+            case SettingsChanged(var settings) -> internalTopics.onSettingsChanged(settings);
             case Tick() -> {
                 liveness.tick(nowMs, effects);
                 balance.tick(image, liveness::lives, nowMs, effects);

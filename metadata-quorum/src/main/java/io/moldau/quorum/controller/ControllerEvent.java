@@ -39,6 +39,9 @@ public sealed interface ControllerEvent {
     /// Who votes has changed, or a change that was asked for has ended, well or not.
     record MembershipChanged(Membership membership) implements ControllerEvent {}
 
+    /// The settings that the nodes have in common changed after the election.
+    record SettingsChanged(ControllerSettings settings) implements ControllerEvent {}
+
     /// Time has passed. Comes several times within a session time-out.
     record Tick() implements ControllerEvent {}
 

@@ -19,19 +19,28 @@ import org.apache.kafka.common.internals.Topic;
 final class InternalTopics {
     private final ControllerSettings settings;
     private final Requests requests;
-    private final Map<String, Integer> replicationFactors;
+    private Map<String, Integer> replicationFactors;
     private List<Candidate> settled = List.of();
     private long settledSinceMs;
 
     InternalTopics(ControllerSettings settings, Requests requests) {
         this.settings = settings;
         this.requests = requests;
-        replicationFactors =
-                Map.of(
-                        Topic.GROUP_METADATA_TOPIC_NAME,
-                        settings.offsetsReplicationFactor(),
-                        Topic.TRANSACTION_STATE_TOPIC_NAME,
-                        settings.transactionsReplicationFactor());
+        replicationFactors = replicationFactors(settings);
+    }
+
+    /// The brokers decide the replication factors, and may register after the controller's
+    /// election.
+    void onSettingsChanged(ControllerSettings changed) {
+        replicationFactors = replicationFactors(changed);
+    }
+
+    private static Map<String, Integer> replicationFactors(ControllerSettings settings) {
+        return Map.of(
+                Topic.GROUP_METADATA_TOPIC_NAME,
+                settings.offsetsReplicationFactor(),
+                Topic.TRANSACTION_STATE_TOPIC_NAME,
+                settings.transactionsReplicationFactor());
     }
 
     /// Waits until no node has come or gone for a while: several that join together share the
@@ -54,7 +63,7 @@ final class InternalTopics {
     }
 
     private static List<Candidate> living(ClusterImage image) {
-        return image.nodes().values().stream()
+        return image.brokers().stream()
                 .filter(NodeImage::eligible)
                 .map(node -> new Candidate(node.id(), node.rack()))
                 .sorted(Comparator.comparingInt(Candidate::id))

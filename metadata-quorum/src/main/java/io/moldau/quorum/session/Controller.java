@@ -60,6 +60,7 @@ public final class Controller implements SessionHost, AutoCloseable {
     private final Map<Long, Visit> visits = new HashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private Membership membership = Membership.NONE;
+    private ControllerSettings applied = ControllerSettings.DEFAULTS;
     private ClusterImage seen = ClusterImage.empty();
 
     /// The host's end of one session.
@@ -117,7 +118,7 @@ public final class Controller implements SessionHost, AutoCloseable {
     /// Follows the quorum's leadership from now on.
     ///
     /// @param channels asked for when there are other nodes to dial
-    /// @param settings asked for whenever this node becomes the controller
+    /// @param settings read repeatedly while this node is the controller
     public static Controller open(
             MetadataQuorum quorum,
             int nodeId,
@@ -204,6 +205,7 @@ public final class Controller implements SessionHost, AutoCloseable {
     private void begin(long term) {
         LOGGER.atInfo().addKeyValue("term", term).log("this node is the controller");
         var now = settings.get();
+        applied = now;
         core = new ControllerCore(nodeId, now);
         membership = members();
         seen = image();
@@ -231,6 +233,11 @@ public final class Controller implements SessionHost, AutoCloseable {
         if (!current.equals(membership)) {
             membership = current;
             step(new ControllerEvent.MembershipChanged(current));
+        }
+        var now = settings.get();
+        if (!now.equals(applied)) {
+            applied = now;
+            step(new ControllerEvent.SettingsChanged(now));
         }
         step(new ControllerEvent.Tick());
     }

@@ -238,8 +238,20 @@ public final class NodeSession implements AutoCloseable {
         var command = registration.command(nodeEpoch >= 0 ? nodeEpoch : seen);
         var _ =
                 quorum.submit(command)
+                        .thenCompose(this::completeRegistration)
                         .whenComplete(
                                 (outcome, failure) -> run(() -> onRegistered(outcome, failure)));
+    }
+
+    private CompletableFuture<Outcome> completeRegistration(Outcome outcome) {
+        if (!(outcome instanceof Outcome.NodeRegistered)) {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        return CompletableFuture.allOf(
+                        registration.beforeSession().stream()
+                                .map(quorum::submit)
+                                .toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> outcome);
     }
 
     private @Nullable NodeImage known() {

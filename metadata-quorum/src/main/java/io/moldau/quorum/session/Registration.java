@@ -1,6 +1,7 @@
 package io.moldau.quorum.session;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.NodeEndpoint;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param directoryId names the node's metadata directory
 /// @param clusterAddress where the other nodes reach it; `null` for a node that has no others
 /// @param clean true if all that the node had acknowledged is on its disk still
+/// @param beforeSession committed after the registration and before the node opens a session
 public record Registration(
         int nodeId,
         Uuid incarnation,
@@ -21,7 +23,19 @@ public record Registration(
         List<NodeEndpoint> endpoints,
         @Nullable NodeAddress clusterAddress,
         @Nullable String rack,
-        boolean clean) {
+        boolean clean,
+        List<MetadataCommand> beforeSession) {
+    public Registration(
+            int nodeId,
+            Uuid incarnation,
+            Uuid directoryId,
+            List<NodeEndpoint> endpoints,
+            @Nullable NodeAddress clusterAddress,
+            @Nullable String rack,
+            boolean clean) {
+        this(nodeId, incarnation, directoryId, endpoints, clusterAddress, rack, clean, List.of());
+    }
+
     RegisterNode command(long knownEpoch) {
         return new RegisterNode(
                 nodeId,

@@ -27,13 +27,26 @@ class AdmissionTest {
     }
 
     private Decision decide(OptionalInt nodeId, String host) {
-        return Admission.decide(new Admission.Applicant(NEW, nodeId, at(host)), members, promised);
+        return Admission.decide(
+                new Admission.Applicant(NEW, nodeId, at(host), false), members, promised);
     }
 
     @BeforeEach
     void threeNodes() {
         members.voters.addAll(List.of(peer(1, 1, "a"), peer(2, 2, "b"), peer(4, 4, "d")));
         members.taken.addAll(List.of(1, 2, 4, 5));
+    }
+
+    @Test
+    void aBrokerOnlyNodeReplacesAListenerButNotAVoter() {
+        members.listeners.add(peer(5, 5, "e"));
+        var asVoter = new Admission.Applicant(NEW, OptionalInt.of(2), at("b"), true);
+        var asListener = new Admission.Applicant(NEW, OptionalInt.of(5), at("e"), true);
+
+        assertThat(Admission.decide(asVoter, members, promised))
+                .isInstanceOf(Decision.Refuse.class);
+        assertThat(Admission.decide(asListener, members, promised))
+                .isInstanceOf(Decision.Replace.class);
     }
 
     @Test

@@ -68,7 +68,8 @@ class BootstrapTest {
                             Optional.empty(),
                             Optional.empty(),
                             server.address().getPort(),
-                            List.of(named));
+                            List.of(named),
+                            FoundingRules.CLUSTER_JOIN);
             var bootstrap =
                     new Bootstrap(
                             directory,
@@ -94,7 +95,9 @@ class BootstrapTest {
             var known = settled.get(TIMEOUT_S, TimeUnit.SECONDS);
             var place = known.place().orElseThrow();
             var self = new Peer(place.nodeId(), known.directoryId(), addressOf(server));
-            arrivals.add(JoinAttempt.of(self, place, List.of(named), channels, refused::complete));
+            arrivals.add(
+                    JoinAttempt.of(
+                            self, false, place, List.of(named), channels, refused::complete));
         }
 
         Place place() throws Exception {

@@ -53,6 +53,12 @@ final class FakeMembers implements Members {
     }
 
     @Override
+    public void restartedAt(Peer peer) {
+        listeners.replaceAll(
+                known -> known.directoryId().equals(peer.directoryId()) ? peer : known);
+    }
+
+    @Override
     public CompletableFuture<Void> addListener(Peer peer) {
         listeners.add(peer);
         return CompletableFuture.completedFuture(null);

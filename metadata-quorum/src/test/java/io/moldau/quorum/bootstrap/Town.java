@@ -28,15 +28,13 @@ final class Town {
     final class Node {
         final Uuid directoryId;
         final ClusterDiscovery discovery;
-        private final List<PeerAddress> named;
         private boolean running = true;
         private Verdict verdict = new Verdict.KeepAsking("nothing yet");
         private Optional<Formation> formation = Optional.empty();
 
-        private Node(ClusterDiscovery.Self self, List<PeerAddress> named) {
+        private Node(ClusterDiscovery.Self self, List<PeerAddress> named, FoundingRules rules) {
             directoryId = self.directoryId();
-            discovery = new ClusterDiscovery(self, named);
-            this.named = named;
+            discovery = new ClusterDiscovery(self, named, rules);
         }
 
         Verdict verdict() {
@@ -102,11 +100,24 @@ final class Town {
     }
 
     Node start(String names, String join, OptionalInt nodeId, Optional<String> clusterId) {
+        return start(names, join, nodeId, clusterId, FoundingRules.CLUSTER_JOIN);
+    }
+
+    Node start(String names, String join, FoundingRules rules) {
+        return start(names, join, OptionalInt.empty(), Optional.empty(), rules);
+    }
+
+    private Node start(
+            String names,
+            String join,
+            OptionalInt nodeId,
+            Optional<String> clusterId,
+            FoundingRules rules) {
         var directoryId = new Uuid(random.nextLong(), random.nextLong());
         var self =
                 new ClusterDiscovery.Self(
                         directoryId, nodeId, clusterId, Optional.empty(), "new-" + directoryId);
-        var node = new Node(self, addresses(join));
+        var node = new Node(self, addresses(join), rules);
         nodes.add(node);
         addresses(names).forEach(name -> doors.put(name, node));
         return node;
@@ -132,7 +143,9 @@ final class Town {
             nodes.stream()
                     .filter(node -> node.running)
                     .forEach(node ->
-                            node.named.forEach(name -> questions.add(new Question(node, name))));
+                            node.discovery
+                                    .addresses()
+                                    .forEach(name -> questions.add(new Question(node, name))));
             Collections.shuffle(questions, random);
             questions.forEach(question -> question.node().ask(question.address()));
         }

@@ -370,6 +370,20 @@ class ControllerCoreTest extends ControllerFixture {
     }
 
     @Test
+    void theOffsetsTopicFollowsAReplicationFactorThatIsReportedAfterTheElection() {
+        elected(Images.after(Images.topic("__consumer_offsets", 1, 6, 1), Images.cluster(3)));
+        long[] sessions = {open(1), open(2), open(3)};
+
+        step(
+                new ControllerEvent.SettingsChanged(
+                        new ControllerSettings(2000, 500, 600_000, true, 300_000, 2, 3, -1)));
+        afterWith(SETTINGS.sessionTimeoutMs() + 500, sessions);
+
+        assertThat(image.topic("__consumer_offsets").partitions())
+                .allSatisfy(partition -> assertThat(partition.replicas()).hasSize(2));
+    }
+
+    @Test
     void theOffsetsTopicGrowsWithTheCluster() {
         var one = Images.after(Images.topic("__consumer_offsets", 1, 6, 3), Images.cluster(1));
         elected(one);

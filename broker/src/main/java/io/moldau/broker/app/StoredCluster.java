@@ -1,0 +1,52 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.quorum.bootstrap.StoredMembership;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Properties;
+
+/// The cluster to which a metadata directory belongs.
+///
+/// @param port the node's port between nodes when it became a member; empty if it was founded alone
+///   and no other node has asked to join
+public record StoredCluster(String clusterId, OptionalInt port) {
+    /// Reads the directory without changing it.
+    ///
+    /// @return empty if the node belongs to no cluster yet
+    /// @throws StartupException the directory is unreadable or corrupt
+    static Optional<StoredCluster> read(BrokerConfig config) {
+        var directory = ClusterPart.quorumDirectory(config);
+        try {
+            var place = StoredMembership.read(directory).flatMap(StoredMembership::place);
+            if (place.isPresent()) {
+                var port = OptionalInt.of(place.get().address().port());
+                return Optional.of(new StoredCluster(place.get().clusterId(), port));
+            }
+            return clusterId(directory.resolve("quorum.properties"))
+                    .map(id -> new StoredCluster(id, OptionalInt.empty()));
+        } catch (IllegalStateException corrupt) {
+            throw new StartupException(ExitReason.DATA_DIRECTORY, corrupt.getMessage(), corrupt);
+        } catch (IOException | UncheckedIOException | IllegalArgumentException unreadable) {
+            throw new StartupException(
+                    ExitReason.DATA_DIRECTORY,
+                    "the metadata in %s cannot be read (%s): check its permissions"
+                            .formatted(directory, unreadable.getMessage()),
+                    unreadable);
+        }
+    }
+
+    private static Optional<String> clusterId(Path file) throws IOException {
+        if (Files.notExists(file)) {
+            return Optional.empty();
+        }
+        var properties = new Properties();
+        properties.load(new StringReader(Files.readString(file)));
+        return Optional.ofNullable(properties.getProperty("cluster.id"));
+    }
+}

@@ -1,0 +1,36 @@
+package io.moldau.broker.config;
+
+import java.util.List;
+
+/// What a node does in its cluster, as `process.roles` selects it.
+public enum NodeRole {
+    /// Holds partitions and may vote in the metadata quorum. The default.
+    COMBINED("broker and controller"),
+    /// Holds partitions. It never founds a cluster and never becomes a voter.
+    BROKER("broker only"),
+    /// Votes in the metadata quorum. It holds no partitions and has no client listener.
+    CONTROLLER("controller only");
+
+    static final String SETTING = "process.roles";
+
+    private final String description;
+
+    NodeRole(String description) {
+        this.description = description;
+    }
+
+    static NodeRole of(List<String> roles) {
+        boolean broker = roles.contains("broker");
+        boolean controller = roles.contains("controller");
+        return broker == controller ? COMBINED : broker ? BROKER : CONTROLLER;
+    }
+
+    /// @param roles the unparsed value of `process.roles`
+    static NodeRole of(String roles) {
+        return of(List.of(roles.strip().split("\\s*,\\s*", -1)));
+    }
+
+    public String description() {
+        return description;
+    }
+}

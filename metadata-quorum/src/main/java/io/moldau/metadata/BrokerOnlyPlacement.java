@@ -1,0 +1,129 @@
+package io.moldau.metadata;
+
+import io.moldau.metadata.MetadataCommand.AlterReassignments;
+import io.moldau.metadata.MetadataCommand.CreatePartitions;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.Reassignment;
+import io.moldau.metadata.Outcome.PartitionAnswer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Keeps replicas off controller-only nodes.
+///
+/// The rule is applied before a command is written to the log, not by the state machine: every
+/// release must decide a logged command in the same way, and earlier releases treat each registered
+/// node as a broker. A command is therefore rejected here, or logged with an explicit assignment.
+public final class BrokerOnlyPlacement {
+    private BrokerOnlyPlacement() {}
+
+    /// Submits `command`, or the equivalent that assigns replicas to brokers only.
+    ///
+    /// @param log writes a command to the metadata log
+    public static CompletableFuture<Outcome> submit(
+            MetadataCommand command,
+            ClusterImage image,
+            Function<MetadataCommand, CompletableFuture<Outcome>> log) {
+        return switch (command) {
+            case CreateTopic create when hasControllers(image) -> create(create, image, log);
+            case CreatePartitions grow when hasControllers(image) -> grow(grow, image, log);
+            case AlterReassignments alter when hasControllers(image) -> reassign(alter, image, log);
+            default -> log.apply(command);
+        };
+    }
+
+    private static boolean hasControllers(ClusterImage image) {
+        return !image.nodes().values().stream().allMatch(NodeImage::isBroker);
+    }
+
+    /// The image without controller-only nodes, for trying out a placement. Never to be published.
+    public static ClusterImage brokersOf(ClusterImage image) {
+        if (!hasControllers(image)) {
+            return image;
+        }
+        var edit = new ImageEdit(image);
+        image.nodes().values().stream()
+                .filter(node -> !node.isBroker())
+                .forEach(node -> edit.removeNode(node.id()));
+        return edit.done();
+    }
+
+    private static CompletableFuture<Outcome> create(
+            CreateTopic create,
+            ClusterImage image,
+            Function<MetadataCommand, CompletableFuture<Outcome>> log) {
+        var outcome = TopicDecisions.create(create, brokersOf(image)).outcome();
+        if (!(outcome instanceof Outcome.TopicPlaced(var topic))) {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        return log.apply(
+                new CreateTopic(
+                        create.name(),
+                        create.topicId(),
+                        create.partitionCount(),
+                        create.replicationFactor(),
+                        replicasFrom(0, topic),
+                        create.configs(),
+                        create.seed()));
+    }
+
+    private static CompletableFuture<Outcome> grow(
+            CreatePartitions grow,
+            ClusterImage image,
+            Function<MetadataCommand, CompletableFuture<Outcome>> log) {
+        var before = image.topic(grow.topic());
+        var outcome = TopicDecisions.createPartitions(grow, brokersOf(image)).outcome();
+        if (before == null || !(outcome instanceof Outcome.TopicPlaced(var topic))) {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        var added = replicasFrom(before.partitions().size(), topic);
+        return log.apply(new CreatePartitions(grow.topic(), grow.newTotal(), added, grow.seed()));
+    }
+
+    private static List<List<Integer>> replicasFrom(int firstPartition, TopicImage topic) {
+        return topic.partitions().stream()
+                .skip(firstPartition)
+                .map(PartitionImage::replicas)
+                .toList();
+    }
+
+    private static CompletableFuture<Outcome> reassign(
+            AlterReassignments alter,
+            ClusterImage image,
+            Function<MetadataCommand, CompletableFuture<Outcome>> log) {
+        var allowed = new ArrayList<Reassignment>();
+        var rejected = new ArrayList<PartitionAnswer>();
+        for (var move : alter.reassignments()) {
+            rejection(move, image).ifPresentOrElse(rejected::add, () -> allowed.add(move));
+        }
+        return log.apply(new AlterReassignments(List.copyOf(allowed)))
+                .thenApply(outcome -> {
+                    if (!(outcome instanceof Outcome.PartitionsAnswered(var answers))) {
+                        return outcome;
+                    }
+                    var all = new ArrayList<>(answers);
+                    all.addAll(rejected);
+                    return new Outcome.PartitionsAnswered(List.copyOf(all));
+                });
+    }
+
+    private static Optional<PartitionAnswer> rejection(Reassignment move, ClusterImage image) {
+        var target = move.target();
+        if (target == null) {
+            return Optional.empty();
+        }
+        return image.nodes().values().stream()
+                .filter(node -> !node.isBroker() && target.contains(node.id()))
+                .findFirst()
+                .map(node ->
+                        new PartitionAnswer(
+                                move.topic(),
+                                move.partition(),
+                                Errors.INVALID_REPLICA_ASSIGNMENT,
+                                "The target names node %s, which is a controller and not a broker."
+                                        .formatted(node.id())));
+    }
+}
