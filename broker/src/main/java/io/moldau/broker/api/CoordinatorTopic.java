@@ -65,8 +65,7 @@ public final class CoordinatorTopic {
             return CompletableFuture.completedFuture(Errors.COORDINATOR_NOT_AVAILABLE);
         }
         int alive =
-                Math.toIntExact(
-                        image.nodes().values().stream().filter(node -> !node.fenced()).count());
+                Math.toIntExact(image.brokers().stream().filter(node -> !node.fenced()).count());
         var broker = settings.get();
         int replicationFactor = broker.getShort(settingsPrefix + "replication.factor");
         var create =

@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.metadata.BrokerOnlyPlacement;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataMachine;
 import io.moldau.metadata.Outcome;
@@ -75,7 +76,10 @@ public final class CreatePartitionsHandler
         var decided =
                 validateOnly
                         ? CompletableFuture.completedFuture(
-                                MetadataMachine.decide(command, metadata.image()).outcome())
+                                MetadataMachine.decide(
+                                                command,
+                                                BrokerOnlyPlacement.brokersOf(metadata.image()))
+                                        .outcome())
                         : metadata.submitForAll(command);
         return decided.thenApply(outcome -> result(wish.name(), outcome));
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.metadata.BrokerOnlyPlacement;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataMachine;
@@ -164,7 +165,7 @@ public final class CreateTopicsHandler
     /// Decides one command after the other on an image of its own, so that topics of one request
     /// that exclude each other are found out.
     private final class Rehearsal implements Decider {
-        private ClusterImage image = metadata.image();
+        private ClusterImage image = BrokerOnlyPlacement.brokersOf(metadata.image());
 
         @Override
         public CompletableFuture<Outcome> decide(CreateTopic command) {

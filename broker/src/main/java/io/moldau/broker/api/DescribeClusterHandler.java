@@ -80,7 +80,7 @@ public final class DescribeClusterHandler
 
     private void addFenced(
             ClusterImage image, RequestContext context, DescribeClusterResponseData response) {
-        for (var node : image.nodes().values()) {
+        for (var node : image.brokers()) {
             if (node.fenced()) {
                 var address = addresses.of(node, context).orElse(new NodeAddresses.Address("", -1));
                 response.brokers()

@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.NodeImage;
 import io.moldau.quorum.QuorumStatus;
 import java.util.List;
@@ -134,6 +135,14 @@ public final class DescribeQuorumHandler
                                         .setName(context.listener())
                                         .setHost(address.host())
                                         .setPort(address.port())));
+        var controller = image.endpoint(NodeEndpoint.CONTROLLER_ONLY);
+        if (controller != null) {
+            listeners.add(
+                    new Listener()
+                            .setName("CONTROLLER")
+                            .setHost(controller.host())
+                            .setPort(controller.port()));
+        }
         return new Node().setNodeId(image.id()).setListeners(listeners);
     }
 

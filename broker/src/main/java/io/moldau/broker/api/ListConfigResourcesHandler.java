@@ -73,7 +73,7 @@ public final class ListConfigResourcesHandler
         return switch (type) {
             case TOPIC -> image.topics().stream().map(TopicImage::name);
             case BROKER, BROKER_LOGGER ->
-                    image.nodes().keySet().stream().map(id -> Integer.toString(id));
+                    image.brokers().stream().map(node -> Integer.toString(node.id()));
             case GROUP, CLIENT_METRICS ->
                     image.configResources().stream()
                             .filter(resource -> resource.type() == type)

@@ -49,9 +49,9 @@ final class ClusterMetrics {
                 partitions(p -> p.leader() != p.replicas().getFirst()));
         count("globaltopiccount", "Topics", image.topics().size());
         count("globalpartitioncount", "Partitions", partitions(_ -> true));
-        long fenced = image.nodes().values().stream().filter(NodeImage::fenced).count();
+        long fenced = image.brokers().stream().filter(NodeImage::fenced).count();
         count("fencedbrokercount", "Nodes that the controller does not count on", fenced);
-        count("activebrokercount", "Nodes that it counts on", image.nodes().size() - fenced);
+        count("activebrokercount", "Nodes that it counts on", image.brokers().size() - fenced);
     }
 
     private void count(String name, String help, long value) {
@@ -70,7 +70,7 @@ final class ClusterMetrics {
     private void nodes() {
         var alive =
                 image.nodes().entrySet().stream()
-                        .filter(node -> !node.getValue().fenced())
+                        .filter(node -> node.getValue().isBroker() && !node.getValue().fenced())
                         .toList();
         into.gauge("kafka_brokers", "Nodes that serve clients", alive.size());
         into.info(
