@@ -14,12 +14,14 @@ final class AcceptorProof extends SecretProof {
     private static final int HTTP2_GOAWAY = 7;
     private static final int GOAWAY_FIELDS_BYTES = 8;
 
+    private final PeerProtection protection;
     private final Strangers strangers;
     private final HeldWrites held;
     private byte @Nullable [] othersNonce;
 
-    AcceptorProof(PeerSecret secret, Strangers strangers, HeldWrites held, Runnable ended) {
-        super(secret, ended);
+    AcceptorProof(PeerProtection protection, Strangers strangers, HeldWrites held, Runnable ended) {
+        super(protection.secret().orElseThrow(), ended);
+        this.protection = protection;
         this.strangers = strangers;
         this.held = held;
     }
@@ -63,10 +65,11 @@ final class AcceptorProof extends SecretProof {
 
     /// A node that has no secret, or no node at all.
     private void onStranger(ChannelHandlerContext ctx, ByteBuf in) {
-        if (secret.isDemanded()) {
+        if (protection.requiresSecret()) {
             strangers.note(Strangers.Kind.NO_SECRET, ctx.channel().remoteAddress());
             end(ctx, in, farewell(Strangers.Kind.NO_SECRET.ofDialler()));
         } else {
+            Connections.markUnprotected(ctx.channel());
             admit(ctx);
         }
     }

@@ -1,42 +1,90 @@
 package io.moldau.peer;
 
 import io.netty.channel.Channel;
-import java.util.Optional;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Makes the sockets that dial other nodes. Each proves the cluster's secret first, where there is
-/// one.
+/// Creates the sockets that dial other nodes, with the handlers for TLS and for the secret.
 final class Dialler {
-    private final Optional<PeerSecret> secret;
-    private final Strangers strangers = new Strangers();
+    private static final Logger LOGGER = LoggerFactory.getLogger(Dialler.class);
 
-    /// Nodes that did not take the proof a moment ago, while none is demanded: they are dialled
-    /// without it once, and with it again after that.
+    private final PeerProtection protection;
+    private final Strangers strangers;
+
+    /// Nodes that have just rejected protection that is optional. They are dialled without it once,
+    /// and with it again after that.
     private final Set<PeerAddress> unwilling = ConcurrentHashMap.newKeySet();
 
-    Dialler(Optional<PeerSecret> secret) {
-        this.secret = secret;
+    Dialler(PeerProtection protection) {
+        this.protection = protection;
+        this.strangers = new Strangers(protection.hint());
     }
 
     Channel socketTo(PeerAddress address) {
         var socket = Wiring.socket();
-        if (!unwilling.remove(address)) {
-            secret.ifPresent(known ->
-                    socket.pipeline()
-                            .addLast(
-                                    new DiallerProof(
-                                            known, kind -> refused(address, kind, known))));
+        boolean fallBack = unwilling.remove(address);
+        if (!fallBack && !protection.isSecretInsideTls()) {
+            addSecret(socket, address);
+        }
+        if (!(fallBack && protection.acceptsPlain())) {
+            addTls(socket, address);
+        }
+        if (!fallBack && protection.isSecretInsideTls()) {
+            addSecret(socket, address);
         }
         return socket;
     }
 
-    private void refused(PeerAddress address, Strangers.Kind kind, PeerSecret known) {
-        if (!known.isDemanded()) {
+    private void addSecret(Channel socket, PeerAddress address) {
+        protection
+                .secret()
+                .map(secret -> new DiallerProof(secret, kind -> onSecretFailed(address, kind)))
+                .ifPresent(socket.pipeline()::addLast);
+    }
+
+    private void addTls(Channel socket, PeerAddress address) {
+        protection
+                .tls()
+                .map(tls -> new TlsDialler(tls, address, cause -> onTlsFailed(address, cause)))
+                .ifPresent(socket.pipeline()::addLast);
+    }
+
+    private void onSecretFailed(PeerAddress address, Strangers.Kind kind) {
+        if (kind == Strangers.Kind.NO_SECRET) {
+            onUnprotected(address);
+        }
+        if (!protection.requiresSecret()) {
             unwilling.add(address);
         }
-        if (known.isDemanded() || kind == Strangers.Kind.ANOTHER_SECRET) {
+        if (protection.requiresSecret() || kind == Strangers.Kind.ANOTHER_SECRET) {
             strangers.noteDialled(kind, address);
+        }
+    }
+
+    private void onTlsFailed(PeerAddress address, Throwable cause) {
+        boolean plain = cause instanceof NotSslRecordException;
+        if (plain) {
+            onUnprotected(address);
+        }
+        if (plain && protection.acceptsPlain()) {
+            unwilling.add(address);
+        } else {
+            strangers.noteDialled(cause, address);
+        }
+    }
+
+    private void onUnprotected(PeerAddress address) {
+        if (protection.onUnprotected(address)) {
+            LOGGER.atError()
+                    .addKeyValue("controller", address)
+                    .log(
+                            "the controller listener is plaintext, so anyone who reaches the port"
+                                    + " between nodes can change the metadata; only replication is"
+                                    + " protected: use SSL or SASL on the controller listener, or"
+                                    + " set cluster.secret on all nodes");
         }
     }
 }

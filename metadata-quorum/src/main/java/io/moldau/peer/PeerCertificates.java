@@ -1,14 +1,14 @@
 package io.moldau.peer;
 
-import io.grpc.ChannelCredentials;
-import io.grpc.ServerCredentials;
-import io.grpc.TlsChannelCredentials;
-import io.grpc.TlsServerCredentials;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.grpc.util.CertificateUtils;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -16,22 +16,32 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.SignatureException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What the files of [PeerTls] hold now. Those that have changed count for new connections; where
 /// they cannot be used, as between the change of one file and that of the next, those from before
 /// do.
-final class PeerCertificates {
+final class PeerCertificates implements PeerEngines {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerCertificates.class);
 
     private final PeerTls files;
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     private final AdvancedTlsX509TrustManager trusted;
+    private final SSLContext context;
     private List<FileTime> seen;
+    private volatile @Nullable X509Certificate certificate;
 
     /// @throws UncheckedIOException the files cannot be read, or do not belong together
     PeerCertificates(PeerTls files) {
@@ -40,6 +50,8 @@ final class PeerCertificates {
             trusted = AdvancedTlsX509TrustManager.newBuilder().build();
             seen = times();
             load();
+            context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[] {keys}, new TrustManager[] {trusted}, null);
         } catch (IOException | GeneralSecurityException failed) {
             throw new UncheckedIOException(
                     "The certificates between nodes cannot be used: " + failed.getMessage(),
@@ -47,20 +59,48 @@ final class PeerCertificates {
         }
     }
 
-    ServerCredentials forServer() {
-        return TlsServerCredentials.newBuilder()
-                .keyManager(keys)
-                .trustManager(trusted)
-                .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
-                .build();
+    @Override
+    public SSLEngine server() {
+        refresh();
+        var engine = context.createSSLEngine();
+        engine.setUseClientMode(false);
+        engine.setNeedClientAuth(true);
+        return engine;
     }
 
-    ChannelCredentials forChannel() {
-        return TlsChannelCredentials.newBuilder().keyManager(keys).trustManager(trusted).build();
+    @Override
+    public SSLEngine client(PeerAddress address, boolean verifyHost) {
+        refresh();
+        var engine = context.createSSLEngine(address.host(), address.port());
+        engine.setUseClientMode(true);
+        if (verifyHost) {
+            var parameters = engine.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            engine.setSSLParameters(parameters);
+        }
+        return engine;
     }
 
-    /// Looks at the files. To be called before each new connection.
-    synchronized void refresh() {
+    @Override
+    public boolean verifiesHost() {
+        return true;
+    }
+
+    @Override
+    public boolean requiresCertificate() {
+        return true;
+    }
+
+    /// The authority of `cluster.tls.trusted` signs nodes only.
+    @Override
+    public void authorize(SSLSession session, InetAddress from) {}
+
+    @Override
+    public Optional<X509Certificate> certificate() {
+        return Optional.ofNullable(certificate);
+    }
+
+    private synchronized void refresh() {
         try {
             var now = times();
             if (now.equals(seen)) {
@@ -92,10 +132,8 @@ final class PeerCertificates {
 
     private void load() throws IOException, GeneralSecurityException {
         var chain = certificates(files.certificateChain());
-        PrivateKey key;
-        try (var in = Files.newInputStream(files.privateKey())) {
-            key = CertificateUtils.getPrivateKey(in);
-        }
+        var pem = PemKeys.toPkcs8(Files.readString(files.privateKey(), ISO_8859_1));
+        var key = CertificateUtils.getPrivateKey(new ByteArrayInputStream(pem.getBytes(ISO_8859_1)));
         if (chain.length == 0 || !belongTogether(chain[0].getPublicKey(), key)) {
             throw new GeneralSecurityException(
                     "%s is not the key of %s"
@@ -103,6 +141,7 @@ final class PeerCertificates {
         }
         trusted.updateTrustCredentials(certificates(files.trustedCertificates()));
         keys.updateIdentityCredentials(chain, key);
+        certificate = chain[0];
     }
 
     private static X509Certificate[] certificates(Path file)
@@ -130,6 +169,10 @@ final class PeerCertificates {
         var signed = signature.sign();
         signature.initVerify(shown);
         signature.update((byte) 1);
-        return signature.verify(signed);
+        try {
+            return signature.verify(signed);
+        } catch (SignatureException _) {
+            return false; // The keys differ in size.
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.moldau.peer;
 
-import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -46,8 +45,6 @@ public final class PeerChannels implements AutoCloseable {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
-    private final Optional<PeerCertificates> certificates;
-    private final ChannelCredentials credentials;
     private final Dialler dialler;
     private final EventLoopGroup eventLoop = Wiring.eventLoop("peer-client");
     private final Executor handlers = Wiring.handlers("peer-callback");
@@ -56,13 +53,8 @@ public final class PeerChannels implements AutoCloseable {
     private final Map<PeerAddress, Long> lostNanos = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    private PeerChannels(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
-        this.certificates = tls.map(PeerCertificates::new);
-        this.credentials =
-                certificates
-                        .map(PeerCertificates::forChannel)
-                        .orElseGet(InsecureChannelCredentials::create);
-        this.dialler = new Dialler(secret);
+    private PeerChannels(PeerProtection protection) {
+        this.dialler = new Dialler(protection);
     }
 
     /// @throws java.io.UncheckedIOException the certificates cannot be read
@@ -72,7 +64,11 @@ public final class PeerChannels implements AutoCloseable {
 
     /// As above, to nodes that know `secret`.
     public static PeerChannels open(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
-        return new PeerChannels(tls, secret);
+        return open(PeerProtection.of(tls, secret));
+    }
+
+    public static PeerChannels open(PeerProtection protection) {
+        return new PeerChannels(protection);
     }
 
     /// The connection to `address`; dialled when the first call needs it. Calls fail at once, as
@@ -85,12 +81,13 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     private ManagedChannel open(PeerAddress address) {
+        var plain = InsecureChannelCredentials.create(); // The dialler adds TLS below gRPC.
+        var builder =
+                AnyHostResolver.isNeededFor(address)
+                        ? NettyChannelBuilder.forTarget(AnyHostResolver.target(address), plain)
+                        : NettyChannelBuilder.forAddress(address.host(), address.port(), plain);
         var channel =
-                NettyChannelBuilder.forAddress(address.host(), address.port(), credentials)
-                        .channelFactory(() -> {
-                            certificates.ifPresent(PeerCertificates::refresh);
-                            return dialler.socketTo(address);
-                        })
+                builder.channelFactory(() -> dialler.socketTo(address))
                         .eventLoopGroup(eventLoop)
                         .executor(handlers)
                         .proxyDetector(_ -> null)

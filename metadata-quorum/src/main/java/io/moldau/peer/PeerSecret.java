@@ -5,8 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.Optional;
 import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /// A word that only the nodes of one cluster know. It never travels: each end of a connection
@@ -29,6 +32,11 @@ public final class PeerSecret {
     static final int GREETING_BYTES = MAGIC.length + 1 + NONCE_BYTES;
 
     private static final String ALGORITHM = "HmacSHA256";
+
+    // Part of the protocol: nodes with other values derive another secret from one password.
+    private static final byte[] SALT = "moldau port between nodes".getBytes(StandardCharsets.US_ASCII);
+    private static final int ITERATIONS = 16_384;
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /// Who proves it: else one end could send back what it was sent.
@@ -47,9 +55,29 @@ public final class PeerSecret {
         this.demanded = demanded;
     }
 
-    /// In a few words, if a call failed for the secret's sake.
+    /// The secret of nodes that share a SASL password. The password may be short, so it is
+    /// stretched: a guess against a recorded proof costs more than one against SCRAM.
+    public static PeerSecret ofPassword(String password) {
+        var spec = new PBEKeySpec(password.toCharArray(), SALT, ITERATIONS, PROOF_BYTES * Byte.SIZE);
+        try {
+            var key = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(spec);
+            return new PeerSecret(HexFormat.of().formatHex(key.getEncoded()), true);
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("every JDK has PBKDF2", impossible);
+        }
+    }
+
+    /// A secret that no other process knows.
+    public static PeerSecret random() {
+        return new PeerSecret(HexFormat.of().formatHex(nonce()), true);
+    }
+
+    /// In a few words, if a call failed because of the secret or of TLS.
     public static Optional<String> reason(Status failed) {
         var said = String.valueOf(failed.getDescription());
+        if (said.startsWith(Strangers.TLS_FAILED)) {
+            return Optional.of(said);
+        }
         if (said.contains(Strangers.Kind.ANOTHER_SECRET.ofAcceptor())) {
             return Optional.of("its cluster.secret is another one");
         }

@@ -5,12 +5,16 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -27,26 +31,16 @@ public final class PeerServer implements AutoCloseable {
     private final MutableHandlerRegistry services = new MutableHandlerRegistry();
     private final Set<String> quick = ConcurrentHashMap.newKeySet();
     private final EventLoopGroup eventLoop = Wiring.eventLoop("peer-server");
+    private final Connections connections = new Connections();
+    private final PeerProtection protection;
     private final Server server;
     private @Nullable InetSocketAddress address;
 
-    private PeerServer(
-            InetSocketAddress listen, Optional<PeerTls> tls, Optional<PeerSecret> secret) {
-        var gate = secret.map(SecretGate::new);
-        var certificates = tls.map(PeerCertificates::new);
-        var witness = certificates.map(TlsWitness::new);
-        var credentials =
-                certificates
-                        .map(PeerCertificates::forServer)
-                        .orElseGet(InsecureServerCredentials::create);
+    private PeerServer(InetSocketAddress listen, PeerProtection protection) {
+        this.protection = protection;
         this.server =
-                NettyServerBuilder.forAddress(listen, credentials)
-                        .channelFactory(() -> {
-                            var port = Wiring.serverSocket();
-                            gate.ifPresent(before -> before.before(port));
-                            witness.ifPresent(before -> before.before(port));
-                            return port;
-                        })
+                NettyServerBuilder.forAddress(listen, InsecureServerCredentials.create())
+                        .channelFactory(this::guardedPort)
                         .bossEventLoopGroup(eventLoop)
                         .workerEventLoopGroup(eventLoop)
                         .executor(Wiring.handlers("peer-handler"))
@@ -57,6 +51,18 @@ public final class PeerServer implements AutoCloseable {
                         .permitKeepAliveTime(1, TimeUnit.SECONDS)
                         .permitKeepAliveWithoutCalls(true)
                         .build();
+    }
+
+    /// Each gate appends its handlers to an accepted connection, so the first is nearest to the
+    /// socket.
+    private ServerChannel guardedPort() {
+        var port = Wiring.serverSocket();
+        var gates = new ArrayList<ChannelHandler>();
+        protection.secret().ifPresent(_ -> gates.add(new SecretGate(protection)));
+        protection.tls().ifPresent(_ -> gates.add(new TlsGate(protection)));
+        port.pipeline().addLast(connections);
+        (protection.isSecretInsideTls() ? gates.reversed() : gates).forEach(port.pipeline()::addLast);
+        return port;
     }
 
     /// Opens the port. Port 0 takes any that is free, see [#address()].
@@ -70,7 +76,12 @@ public final class PeerServer implements AutoCloseable {
     /// As above, for those who know `secret`.
     public static PeerServer open(
             InetSocketAddress listen, Optional<PeerTls> tls, Optional<PeerSecret> secret) {
-        var opened = new PeerServer(listen, tls, secret);
+        return open(listen, PeerProtection.of(tls, secret));
+    }
+
+    /// @throws PeerUnavailableException the port is taken, or the address is not this machine's
+    public static PeerServer open(InetSocketAddress listen, PeerProtection protection) {
+        var opened = new PeerServer(listen, protection);
         try {
             opened.server.start();
             opened.address = (InetSocketAddress) opened.server.getListenSockets().getFirst();
@@ -96,14 +107,19 @@ public final class PeerServer implements AutoCloseable {
 
     /// Adds a service, or replaces the one of the same name. Its handlers may block.
     public void serve(ServerServiceDefinition service) {
-        services.addService(service);
+        boolean guarded = protection.isProtected(service.getServiceDescriptor().getName());
+        services.addService(guarded ? ServerInterceptors.intercept(service, connections) : service);
     }
 
     /// Adds a service whose handlers run on the event loop itself and thus must never block: for
     /// streams that hand over what arrives.
     public void serveQuick(ServerServiceDefinition service) {
         quick.add(service.getServiceDescriptor().getName());
-        services.addService(service);
+        serve(service);
+    }
+
+    public PeerProtection protection() {
+        return protection;
     }
 
     /// Where it listens, or did until it was closed.

@@ -8,6 +8,6 @@ import java.nio.file.Path;
 ///
 /// @param certificateChain PEM, this node's certificate first; it must name the host under which
 ///   others dial this node
-/// @param privateKey PEM, PKCS #8, not encrypted
+/// @param privateKey PEM, not encrypted: PKCS #8, or OpenSSL's traditional form for RSA and EC
 /// @param trustedCertificates PEM, whoever signs the nodes' certificates
 public record PeerTls(Path certificateChain, Path privateKey, Path trustedCertificates) {}

@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ServerChannel;
 
 /// Puts an [AcceptorProof] in front of every connection that a port accepts, and keeps no more than
 /// a few that have not given it.
@@ -12,16 +11,13 @@ import io.netty.channel.ServerChannel;
 final class SecretGate extends ChannelInboundHandlerAdapter {
     private static final int UNPROVED_MAX = 500;
 
-    private final PeerSecret secret;
-    private final Strangers strangers = new Strangers();
+    private final PeerProtection protection;
+    private final Strangers strangers;
     private final Unproved unproved = new Unproved(UNPROVED_MAX);
 
-    SecretGate(PeerSecret secret) {
-        this.secret = secret;
-    }
-
-    void before(ServerChannel port) {
-        port.pipeline().addLast(this);
+    SecretGate(PeerProtection protection) {
+        this.protection = protection;
+        this.strangers = new Strangers(protection.hint());
     }
 
     @Override
@@ -29,7 +25,7 @@ final class SecretGate extends ChannelInboundHandlerAdapter {
         var accepted = (Channel) message;
         unproved.add(accepted);
         var held = new HeldWrites();
-        var proof = new AcceptorProof(secret, strangers, held, () -> unproved.remove(accepted));
+        var proof = new AcceptorProof(protection, strangers, held, () -> unproved.remove(accepted));
         accepted.pipeline().addLast(proof, held);
         ctx.fireChannelRead(message);
     }

@@ -1,0 +1,114 @@
+package io.moldau.peer;
+
+import java.util.Optional;
+import java.util.Set;
+
+/// What a connection between nodes must pass before it carries requests. A node's [PeerServer] and
+/// [PeerChannels] share one instance.
+public final class PeerProtection {
+    /// Whether connections without the protection are used too.
+    public sealed interface Fallback {
+        /// They are not.
+        record Never() implements Fallback {}
+
+        /// They are, in both directions, while a cluster enables protection node by node.
+        record Always() implements Fallback {}
+
+        /// They are, once one of `controllers` has been found to have no protection, but never for
+        /// `protectedServices`. This is Kafka's plaintext controller listener beside a protected
+        /// inter-broker listener.
+        record WithOpenControllers(Set<PeerAddress> controllers, Set<String> protectedServices)
+                implements Fallback {}
+    }
+
+    private final Optional<PeerEngines> tls;
+    private final Optional<PeerSecret> secret;
+    private final boolean secretInsideTls;
+    private final Fallback fallback;
+    private final String hint;
+    private volatile boolean controllersAreOpen;
+
+    private PeerProtection(
+            Optional<PeerEngines> tls,
+            Optional<PeerSecret> secret,
+            boolean secretInsideTls,
+            Fallback fallback,
+            String hint) {
+        this.tls = tls;
+        this.secret = secret;
+        this.secretInsideTls = secretInsideTls;
+        this.fallback = fallback;
+        this.hint = hint;
+    }
+
+    /// Protection by `cluster.tls.*` and `cluster.secret`. The secret is proved before the TLS
+    /// handshake, as released versions do it.
+    ///
+    /// @throws java.io.UncheckedIOException if the certificates cannot be used
+    public static PeerProtection of(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
+        return new PeerProtection(
+                tls.map(PeerCertificates::new), secret, false, new Fallback.Never(), "");
+    }
+
+    /// Protection by the credentials of a Kafka listener. The secret is proved inside TLS, as with
+    /// SASL_SSL: the proof of a weak password can then be neither recorded nor relayed.
+    ///
+    /// @param hint logged with each rejection: the origin of the credentials, and the remedy
+    public static PeerProtection ofListener(
+            Optional<PeerEngines> tls,
+            Optional<PeerSecret> secret,
+            Fallback fallback,
+            String hint) {
+        return new PeerProtection(tls, secret, true, fallback, hint);
+    }
+
+    /// Whether a connection that presents no credentials is currently accepted.
+    public boolean acceptsUnauthenticated() {
+        boolean certificate = tls.filter(PeerEngines::requiresCertificate).isPresent();
+        return acceptsPlain() || !(certificate || requiresSecret());
+    }
+
+    public Optional<PeerEngines> tls() {
+        return tls;
+    }
+
+    Optional<PeerSecret> secret() {
+        return secret;
+    }
+
+    boolean isSecretInsideTls() {
+        return secretInsideTls;
+    }
+
+    String hint() {
+        return hint;
+    }
+
+    /// Whether a connection with neither TLS nor secret is used.
+    boolean acceptsPlain() {
+        return fallback instanceof Fallback.Always || controllersAreOpen;
+    }
+
+    boolean requiresSecret() {
+        return secret.filter(PeerSecret::isDemanded).isPresent() && !acceptsPlain();
+    }
+
+    /// Whether `service` is denied to connections that were accepted without the protection.
+    boolean isProtected(String service) {
+        return fallback instanceof Fallback.WithOpenControllers(_, var services)
+                && services.contains(service);
+    }
+
+    /// Records that the node at `address` responded without the protection.
+    ///
+    /// @return whether this is the first controller that did
+    boolean onUnprotected(PeerAddress address) {
+        if (!controllersAreOpen
+                && fallback instanceof Fallback.WithOpenControllers(var controllers, _)
+                && controllers.contains(address)) {
+            controllersAreOpen = true;
+            return true;
+        }
+        return false;
+    }
+}

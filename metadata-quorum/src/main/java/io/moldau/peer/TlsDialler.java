@@ -1,0 +1,78 @@
+package io.moldau.peer;
+
+import io.grpc.Status;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import java.nio.channels.ClosedChannelException;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/// The TLS handshake of a dialled connection. The handlers behind it see the connection become
+/// active only when the other end has been verified.
+final class TlsDialler extends HeldReads {
+    private final PeerEngines engines;
+    private final PeerAddress address;
+    private final Consumer<Throwable> failures;
+    private final HeldReads encrypted = new HeldReads();
+
+    TlsDialler(PeerEngines engines, PeerAddress address, Consumer<Throwable> failures) {
+        this.engines = engines;
+        this.address = address;
+        this.failures = failures;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        ctx.pipeline().addBefore(ctx.name(), null, encrypted);
+        boolean byEngine = engines.verifiesHost() && !HostNames.hasUnderscore(address.host());
+        TlsSteps.offLoop(
+                ctx.channel(),
+                () -> TlsSteps.handler(engines.client(address, byEngine)),
+                tls -> handshake(ctx, tls),
+                cause -> fail(ctx, cause));
+    }
+
+    private void handshake(ChannelHandlerContext ctx, SslHandler tls) {
+        tls.handshakeFuture()
+                .addListener(result -> {
+                    if (result.isSuccess()) {
+                        verify(ctx, tls);
+                    } else {
+                        fail(ctx, result.cause());
+                    }
+                });
+        var held = ctx.pipeline().context(encrypted);
+        ctx.pipeline().addBefore(ctx.name(), null, tls);
+        encrypted.release(held);
+    }
+
+    private void verify(ChannelHandlerContext ctx, SslHandler tls) {
+        try {
+            if (engines.verifiesHost() && HostNames.hasUnderscore(address.host())) {
+                HostNames.verify(address.host(), tls.engine().getSession());
+            }
+        } catch (SSLPeerUnverifiedException otherHost) {
+            fail(ctx, otherHost);
+            return;
+        }
+        ctx.fireChannelActive();
+        release(ctx);
+    }
+
+    private void fail(ChannelHandlerContext ctx, Throwable cause) {
+        if (!(cause instanceof ClosedChannelException)) {
+            failures.accept(cause);
+        }
+        ctx.fireExceptionCaught(
+                Status.UNAVAILABLE
+                        .withDescription(Strangers.TLS_FAILED + Strangers.reason(cause))
+                        .asRuntimeException());
+        var _ = ctx.close();
+    }
+
+    /// The handshake's future reports the cause.
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        var _ = ctx.close();
+    }
+}
