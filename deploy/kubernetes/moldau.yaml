@@ -1,4 +1,4 @@
-# Three nodes as a StatefulSet. Clients in the cluster use moldau:9092.
+# Three nodes as a StatefulSet. Clients use moldau:9092, or moldau.NAMESPACE.svc:9092 from other namespaces.
 #   kubectl apply -f deploy/kubernetes/moldau.yaml
 # More replicas than three are joined by adding to `replicas`; the first three found the cluster.
 apiVersion: v1
@@ -51,7 +51,8 @@ spec:
       # Of the usual discovery of pods; `moldau generate alerts` and `… grafana` fit what it finds.
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9644"}
     spec:
-      terminationGracePeriodSeconds: 60
+      # Up to 300 s for the preStop hook, then 60 s for the shutdown.
+      terminationGracePeriodSeconds: 360
       # The variables of a service called moldau would look like settings.
       enableServiceLinks: false
       securityContext: {runAsUser: 1001, runAsGroup: 1001, fsGroup: 1001}
@@ -67,9 +68,11 @@ spec:
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - {name: KAFKA_LOG_DIRS, value: /var/lib/moldau}
             - {name: KAFKA_LISTENERS, value: "PLAINTEXT://:9092"}
-            - {name: KAFKA_ADVERTISED_LISTENERS, value: "PLAINTEXT://$(POD_NAME).moldau-nodes:9092"}
+            - {name: KAFKA_ADVERTISED_LISTENERS, value: "PLAINTEXT://$(POD_NAME).moldau-nodes.$(POD_NAMESPACE).svc:9092"}
             - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
             - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
             - {name: KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR, value: "3"}
@@ -85,6 +88,25 @@ spec:
             - {name: kafka, containerPort: 9092}
             - {name: cluster, containerPort: 9094}
             - {name: admin, containerPort: 9644}
+          lifecycle:
+            # A pod is ready before its replicas have caught up, so a rolling update must not stop the next one until
+            # /safe-to-stop agrees. A node that is starting or does not respond stops at once. The wait is limited because
+            # a partition with a single replica is never safe to stop. The arguments are the admin port and that limit.
+            preStop:
+              exec:
+                command:
+                  - bash
+                  - -c
+                  - |
+                    unsafe() {
+                      exec 3<>"/dev/tcp/127.0.0.1/$1" || return 1
+                      printf 'GET /safe-to-stop HTTP/1.0\r\n\r\n' >&3
+                      timeout 10 cat <&3 | grep -q '"safe": *false'
+                    }
+                    while [ "$SECONDS" -lt "$2" ] && unsafe "$1"; do sleep 1; done
+                  - wait-until-safe
+                  - "9644"
+                  - "300"
           startupProbe:
             httpGet: {path: /livez, port: admin}
             periodSeconds: 1

@@ -77,6 +77,12 @@ spec:
           annotations:
             summary: "{{ $labels.instance }}: the certificate of {{ $labels.listener }} holds for {{ $value }} days"
   
+        - alert: MoldauClusterPortUnprotected
+          expr: moldau_cluster_port_unprotected > 0
+          labels: {severity: critical}
+          annotations:
+            summary: "{{ $labels.instance }}: the port between nodes accepts unauthenticated connections"
+  
         - alert: MoldauLogDamaged
           expr: >
             increase(moldau_log_damages_total[1h]) > 0

@@ -20,8 +20,18 @@ public final class HostNames {
         return host.indexOf('_') >= 0;
     }
 
+    /// Whether the other end's certificate names `host`.
+    public static boolean isNamed(String host, SSLSession session) {
+        try {
+            verify(host, session);
+            return true;
+        } catch (SSLPeerUnverifiedException _) {
+            return false;
+        }
+    }
+
     /// @throws SSLPeerUnverifiedException if the other end's certificate does not name `host`
-    public static void verify(String host, SSLSession session) throws SSLPeerUnverifiedException {
+    static void verify(String host, SSLSession session) throws SSLPeerUnverifiedException {
         var names = namesIn((X509Certificate) session.getPeerCertificates()[0]);
         if (names.stream().noneMatch(name -> matches(name, host))) {
             throw new SSLPeerUnverifiedException(

@@ -3,7 +3,6 @@ package io.moldau.peer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.grpc.util.AdvancedTlsX509KeyManager;
-import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.grpc.util.CertificateUtils;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -26,6 +26,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,9 +38,7 @@ final class PeerCertificates implements PeerEngines {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerCertificates.class);
 
     private final PeerTls files;
-    private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
-    private final AdvancedTlsX509TrustManager trusted;
-    private final SSLContext context;
+    private volatile SSLContext context;
     private List<FileTime> seen;
     private volatile @Nullable X509Certificate certificate;
 
@@ -47,11 +46,8 @@ final class PeerCertificates implements PeerEngines {
     PeerCertificates(PeerTls files) {
         this.files = files;
         try {
-            trusted = AdvancedTlsX509TrustManager.newBuilder().build();
             seen = times();
-            load();
-            context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {keys}, new TrustManager[] {trusted}, null);
+            context = load();
         } catch (IOException | GeneralSecurityException failed) {
             throw new UncheckedIOException(
                     "The certificates between nodes cannot be used: " + failed.getMessage(),
@@ -107,7 +103,7 @@ final class PeerCertificates implements PeerEngines {
                 return;
             }
             seen = now;
-            load();
+            context = load();
             LOGGER.atInfo().log("new certificates serve between nodes from now on");
         } catch (IOException | GeneralSecurityException unfit) {
             LOGGER.atWarn()
@@ -130,7 +126,7 @@ final class PeerCertificates implements PeerEngines {
         return times;
     }
 
-    private void load() throws IOException, GeneralSecurityException {
+    private SSLContext load() throws IOException, GeneralSecurityException {
         var chain = certificates(files.certificateChain());
         var pem = PemKeys.toPkcs8(Files.readString(files.privateKey(), ISO_8859_1));
         var key = CertificateUtils.getPrivateKey(new ByteArrayInputStream(pem.getBytes(ISO_8859_1)));
@@ -139,9 +135,23 @@ final class PeerCertificates implements PeerEngines {
                     "%s is not the key of %s"
                             .formatted(files.privateKey(), files.certificateChain()));
         }
-        trusted.updateTrustCredentials(certificates(files.trustedCertificates()));
+        var keys = new AdvancedTlsX509KeyManager();
         keys.updateIdentityCredentials(chain, key);
+        var loaded = SSLContext.getInstance("TLS");
+        loaded.init(new KeyManager[] {keys}, trustManagers(), null);
         certificate = chain[0];
+        return loaded;
+    }
+
+    private TrustManager[] trustManagers() throws IOException, GeneralSecurityException {
+        var store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (var trusted : certificates(files.trustedCertificates())) {
+            store.setCertificateEntry("trusted-" + store.size(), trusted);
+        }
+        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
     }
 
     private static X509Certificate[] certificates(Path file)

@@ -76,7 +76,7 @@ public final class PeerSecret {
     public static Optional<String> reason(Status failed) {
         var said = String.valueOf(failed.getDescription());
         if (said.startsWith(Strangers.TLS_FAILED)) {
-            return Optional.of(said);
+            return said.lines().findFirst(); // gRPC appends the pipeline.
         }
         if (said.contains(Strangers.Kind.ANOTHER_SECRET.ofAcceptor())) {
             return Optional.of("its cluster.secret is another one");

@@ -1,34 +1,61 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.HostPort;
 import io.moldau.broker.console.AdminServer;
+import io.moldau.broker.console.AllowedHosts;
 import io.moldau.broker.console.NodeView;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The operator's port of this node, if there is one.
+/// The admin port of this node, if it has one. It opens before the node waits for other nodes, so
+/// that a liveness probe does not restart a node that is only waiting.
 final class AdminPort implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AdminPort.class);
 
-    private final HostPort at;
+    private final BrokerConfig config;
+    private final CompletableFuture<NodeView> node = new CompletableFuture<>();
     private AdminServer server;
     private boolean closed;
 
-    private AdminPort(HostPort at) {
-        this.at = at;
+    private AdminPort(BrokerConfig config) {
+        this.config = config;
     }
 
-    /// Opens the port that somebody asked for.
+    /// Opens the port. The default port is opened in the background: it must neither slow the start
+    /// nor keep a second node on the same machine from starting.
     ///
-    /// @throws StartupException it cannot be had
-    static AdminPort open(HostPort at, NodeView node) {
-        var port = new AdminPort(at);
+    /// @throws StartupException if `admin.listen` is set and cannot be bound
+    static AdminPort open(BrokerConfig config) {
+        var port = new AdminPort(config);
+        var cluster = config.cluster();
+        if (cluster.adminNamed()) {
+            cluster.admin().ifPresent(port::bindOrFail);
+        } else if (!cluster.join().isEmpty()) {
+            port.bindInBackground();
+        } else {
+            var _ = port.node.thenRun(port::bindInBackground); // A lone node waits for no other.
+        }
+        return port;
+    }
+
+    /// Serves all routes from now on.
+    ///
+    /// @return this port, which must be closed before the parts that `view` reads
+    AdminPort serve(NodeView view) {
+        node.complete(view);
+        return this;
+    }
+
+    private void bindOrFail(HostPort at) {
         try {
-            port.bind(node);
-            return port;
+            bind(at);
         } catch (UncheckedIOException e) {
             throw new StartupException(
                     ExitReason.ADDRESS_IN_USE,
@@ -38,17 +65,16 @@ final class AdminPort implements AutoCloseable {
         }
     }
 
-    /// Opens the port that nobody asked for, without anybody waiting for it: it must neither slow a
-    /// start nor keep a second node of one machine from it.
-    static AdminPort openBeside(HostPort at, NodeView node) {
-        var port = new AdminPort(at);
-        Thread.ofPlatform().name("admin-start").daemon(true).start(() -> port.tryToBind(node));
-        return port;
+    private void bindInBackground() {
+        Thread.ofPlatform()
+                .name("admin-start")
+                .daemon(true)
+                .start(() -> config.cluster().admin().ifPresent(this::tryToBind));
     }
 
-    private void tryToBind(NodeView node) {
+    private void tryToBind(HostPort at) {
         try {
-            bind(node);
+            bind(at);
         } catch (UncheckedIOException e) {
             LOGGER.atInfo()
                     .addKeyValue("admin.listen", at)
@@ -57,7 +83,7 @@ final class AdminPort implements AutoCloseable {
         }
     }
 
-    private synchronized void bind(NodeView node) {
+    private synchronized void bind(HostPort at) {
         if (closed) {
             return;
         }
@@ -65,14 +91,27 @@ final class AdminPort implements AutoCloseable {
                 at.host().isEmpty()
                         ? new InetSocketAddress((InetAddress) null, at.port())
                         : new InetSocketAddress(at.host(), at.port());
-        server = AdminServer.open(address, node);
+        server = AdminServer.open(address, allowedHosts(at), node);
+    }
+
+    private AllowedHosts allowedHosts(HostPort at) {
+        var own = new ArrayList<>(config.cluster().join());
+        own.add(at);
+        own.add(config.cluster().listen());
+        Stream.concat(config.listeners().stream(), config.controllerListeners().stream())
+                .forEach(listener -> {
+                    own.add(new HostPort(listener.host(), listener.port()));
+                    listener.advertised().ifPresent(own::add);
+                });
+        return new AllowedHosts(
+                own.stream().map(HostPort::host).toList(), config.getList("admin.allowed.hosts"));
     }
 
     @Override
     public synchronized void close() {
-        closed = true;
-        if (server != null) {
+        if (server != null && !closed) {
             server.close();
         }
+        closed = true;
     }
 }

@@ -97,6 +97,8 @@ public final class BrokerNode implements AutoCloseable {
         boolean clean =
                 LastStop.keptAll(config.metadataDir(), directories.closedInOrder())
                         && directories.areTheSame();
+        var peerPolicy = PeerPort.check(config);
+        var admin = opened(AdminPort.open(config));
         cluster = opened(ClusterPart.start(config, directories.identity(), failure));
         config = cluster.config().withNodeId(cluster.nodeId());
         quorum = cluster.quorum();
@@ -185,8 +187,9 @@ public final class BrokerNode implements AutoCloseable {
                         groups,
                         new GroupLags(partitions, quorum.offsets()),
                         security.certificates(),
+                        new PeerPortView(peerPolicy, cluster::link, clock),
                         failure);
-        openAdminPort(view);
+        opened(admin.serve(view));
         pushMetrics(view);
         if (cluster.link().isEmpty()) {
             openToOthersLater();
@@ -202,16 +205,6 @@ public final class BrokerNode implements AutoCloseable {
                         .start(() -> cluster.openToOthers().ifPresent(duties::begin));
         // What it opens must not be forgotten by a stop that comes just then.
         opened.push(opening::join);
-    }
-
-    private void openAdminPort(NodeView view) {
-        var cluster = config.cluster();
-        cluster.admin()
-                .ifPresent(at ->
-                        opened(
-                                cluster.adminNamed()
-                                        ? AdminPort.open(at, view)
-                                        : AdminPort.openBeside(at, view)));
     }
 
     private void pushMetrics(NodeView view) {

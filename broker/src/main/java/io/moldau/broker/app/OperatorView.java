@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What the operator's port sees of this node.
 ///
@@ -53,6 +54,7 @@ record OperatorView(
         GroupCoordinator groups,
         GroupLags groupLags,
         CertificateWatch shownCertificates,
+        PeerPortView peerPort,
         CompletableFuture<String> mustStop)
         implements NodeView {
     private static final long TIMEOUT_S = 10;
@@ -119,7 +121,14 @@ record OperatorView(
 
     @Override
     public List<CertificateTerm> certificates() {
-        return shownCertificates.terms();
+        return Stream.concat(
+                        shownCertificates.terms().stream(), peerPort.listenerCertificate().stream())
+                .toList();
+    }
+
+    @Override
+    public boolean isPeerPortUnprotected() {
+        return peerPort.isUnprotected();
     }
 
     @Override

@@ -2,35 +2,62 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.app.ClusterPart.PeerLink;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.internode.PeerPlan;
+import io.moldau.broker.internode.PeerPolicy;
 import io.moldau.peer.PeerChannels;
-import io.moldau.peer.PeerSecret;
 import io.moldau.peer.PeerServer;
-import io.moldau.peer.PeerTls;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-/// Opens the port between nodes with the protection that the settings ask for.
+/// Opens the port between nodes with the protection that [PeerPolicy] decides.
 final class PeerPort {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerPort.class);
 
     private PeerPort() {}
 
-    static PeerLink open(BrokerConfig config, OwnAddress own) {
-        var settings = config.cluster();
-        var tls =
-                settings.tls()
-                        .map(files ->
-                                new PeerTls(files.certificate(), files.key(), files.trusted()));
-        var secret = settings.secret().map(word -> new PeerSecret(word.read(), word.required()));
-        if (tls.isEmpty() && secret.isEmpty() && own.isOpenToOtherMachines()) {
-            LOGGER.atWarn()
-                    .addKeyValue("address", settings.listen())
-                    .log(
-                            "whoever reaches the port between nodes can join the cluster and read"
-                                    + " everything: give all nodes a cluster.secret");
+    /// Validates the settings at the start, since a lone node opens the port only later.
+    ///
+    /// @throws io.moldau.broker.config.InvalidSettingException if the node must not start
+    static PeerPolicy check(BrokerConfig config) {
+        return plan(config).policy();
+    }
+
+    private static PeerPlan plan(BrokerConfig config) {
+        try {
+            return PeerPlan.of(config);
+        } catch (IllegalStateException | UncheckedIOException unreadable) {
+            throw new StartupException(
+                    ExitReason.DATA_DIRECTORY, unreadable.getMessage(), unreadable);
         }
-        var server = PeerServer.open(own.toBind(), tls, secret);
-        var channels = PeerChannels.open(tls, secret);
-        return new PeerLink(server, channels);
+    }
+
+    static PeerLink open(BrokerConfig config, OwnAddress own) {
+        var plan = plan(config);
+        var protection = plan.protection();
+        var address = own.toBind();
+        if (plan.movesToLoopback()) {
+            address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
+        }
+        // Before the node becomes a member: a member without the file counts as unprotected.
+        plan.policy().history().write(plan.quorumDirectory());
+        log(plan.policy(), address);
+        return new PeerLink(PeerServer.open(address, protection), PeerChannels.open(protection));
+    }
+
+    private static void log(PeerPolicy policy, InetSocketAddress address) {
+        var level =
+                switch (policy.severity()) {
+                    case NONE -> Level.DEBUG;
+                    case INFO -> Level.INFO;
+                    case WARNING -> Level.WARN;
+                    case ERROR -> Level.ERROR;
+                };
+        LOGGER.atLevel(level)
+                .addKeyValue("address", address.getHostString() + ":" + address.getPort())
+                .log(policy.description());
     }
 }

@@ -3,11 +3,13 @@ package io.moldau.broker.config;
 import static io.moldau.broker.config.Setting.ofBoolean;
 import static io.moldau.broker.config.Setting.ofInt;
 import static io.moldau.broker.config.Setting.ofLong;
+import static io.moldau.broker.config.Setting.ofType;
 import static io.moldau.broker.config.Setting.unset;
 
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
 
 /// How this node finds the others, and when they take it for dead.
 final class ClusterSettings {
@@ -44,7 +46,7 @@ final class ClusterSettings {
                             "cluster.tls.key",
                             ConfigDef.Type.STRING,
                             "The PEM file with the private key of cluster.tls.certificate, in"
-                                    + " PKCS#8."),
+                                    + " PKCS#8 or OpenSSL's traditional form, not encrypted."),
                     unset(
                             "cluster.tls.trusted",
                             ConfigDef.Type.STRING,
@@ -67,6 +69,26 @@ final class ClusterSettings {
                             "Whether this node speaks only with nodes that prove the"
                                     + " cluster.secret. False is for the time in which a running"
                                     + " cluster gets its secret node by node."),
+                    ofType(
+                                    "cluster.protection",
+                                    ConfigDef.Type.STRING,
+                                    "auto",
+                                    "How the credentials of the controller or inter-broker listener"
+                                            + " protect the port between nodes when neither"
+                                            + " cluster.secret nor cluster.tls.* is set. auto: they"
+                                            + " are required, except in a cluster that was founded"
+                                            + " without protection. optional: they are used, but"
+                                            + " nodes without them are accepted, for a rolling"
+                                            + " change. required: they are always required. none:"
+                                            + " anyone who reaches the port can join.")
+                            .allowing(ValidString.in("auto", "optional", "required", "none")),
+                    ofType(
+                            "ssl.endpoint.identification.algorithm",
+                            ConfigDef.Type.STRING,
+                            "https",
+                            "Whether a node that dials another with a listener's certificates"
+                                    + " verifies the host name: https, or empty for no"
+                                    + " verification."),
                     ofInt(
                                     "broker.session.timeout.ms",
                                     2000,
@@ -120,7 +142,15 @@ final class ClusterSettings {
                                     "Where /livez, /readyz, /metrics, /safe-to-stop and /segments"
                                             + " answer, as HOST:PORT; none for nowhere. If not set:"
                                             + " 127.0.0.1:9644, and nowhere when that is taken.")
-                            .allowing(ClusterKeys.ADDRESS_OR_NONE));
+                            .allowing(ClusterKeys.ADDRESS_OR_NONE),
+                    ofType(
+                            "admin.allowed.hosts",
+                            ConfigDef.Type.LIST,
+                            "",
+                            "Host names that the admin port accepts in the Host header, besides IP"
+                                    + " addresses, localhost and the node's own names; *.suffix"
+                                    + " and * are patterns. If empty, probes and metrics on an"
+                                    + " address other than loopback accept any name."));
 
     private ClusterSettings() {}
 }

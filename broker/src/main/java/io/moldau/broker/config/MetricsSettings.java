@@ -53,7 +53,7 @@ final class MetricsSettings {
             return;
         }
         try {
-            var address = new URI(value);
+            var address = new URI(value.replace('_', 'x')); // URI rejects a host such as otel_1.
             if (address.getHost() != null && SCHEMES.contains(address.getScheme())) {
                 return;
             }

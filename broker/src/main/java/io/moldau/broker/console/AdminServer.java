@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -34,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /// - `GET /segments?topic=NAME`: what will become of the segments of a topic's partitions here
 ///
 /// It asks for no password, hence loopback by default, and some pages for [OwnMachine] alone.
+/// [AllowedHosts] keeps web pages from reading it through a browser.
 /// Nobody waits for another's connection, since each request has a thread of its own; what takes
 /// long, and may wait for a partition, is computed once at a time. [#LIMITS] bounds what clients
 /// may hold.
@@ -62,17 +65,22 @@ public final class AdminServer implements AutoCloseable {
         LIMITS.forEach((name, value) -> System.getProperties().putIfAbsent(name, value));
     }
 
-    private final NodeView node;
     private final HttpServer server;
-    private final Metrics metrics;
+    private final AllowedHosts hosts;
+
+    /// Incomplete while the node starts.
+    private final CompletableFuture<NodeView> started;
+
+    private final CompletableFuture<Metrics> metrics;
 
     /// Held while a page is computed that may take long.
     private final Lock atWork = new ReentrantLock();
 
-    private AdminServer(NodeView node, HttpServer server) {
-        this.node = node;
+    private AdminServer(HttpServer server, AllowedHosts hosts, CompletableFuture<NodeView> node) {
         this.server = server;
-        this.metrics = new Metrics(node);
+        this.hosts = hosts;
+        this.started = node;
+        this.metrics = node.thenApply(Metrics::new);
     }
 
     /// What one path answers.
@@ -91,12 +99,13 @@ public final class AdminServer implements AutoCloseable {
         Answer answer();
     }
 
-    /// Binds the port and answers from now on.
+    /// Binds the port. Until `node` completes, `/livez` responds with 200 and all else with 503.
     ///
     /// @throws UncheckedIOException the port cannot be had
-    public static AdminServer open(InetSocketAddress listen, NodeView node) {
+    public static AdminServer open(
+            InetSocketAddress listen, AllowedHosts hosts, CompletableFuture<NodeView> node) {
         try {
-            var server = new AdminServer(node, HttpServer.create(listen, BACKLOG));
+            var server = new AdminServer(HttpServer.create(listen, BACKLOG), hosts, node);
             server.serve();
             return server;
         } catch (IOException e) {
@@ -109,46 +118,60 @@ public final class AdminServer implements AutoCloseable {
 
     private void serve() {
         server.setExecutor(request -> Thread.ofVirtual().name("admin").start(request));
-        page("/livez", () -> answer(Health.live(node)));
-        page("/readyz", () -> answer(Health.ready(node)));
+        page("/livez", () -> answer(Health.live(node())));
+        page("/readyz", () -> answer(Health.ready(node())));
         page("/safe-to-stop", this::safeToStop);
-        server.createContext(
-                "/metrics",
-                exchange -> send(exchange, of(() -> oneByOne(() -> metrics(exchange)))));
+        route("/metrics", exchange -> oneByOne(() -> metrics(exchange)));
         own(
                 "/clients",
-                _ -> json(ClientPage.of(node.nodeId(), node.clients(), node.pushedSummaries())));
+                _ -> json(ClientPage.of(node().nodeId(), node().clients(), node().pushedSummaries())));
         own("/admins", _ -> new Answer(200, TEXT, admins()));
-        own("/denials", _ -> json(DenialsPage.of(node.nodeId(), node.denials())));
+        own("/denials", _ -> json(DenialsPage.of(node().nodeId(), node().denials())));
         own("/groups", this::story);
         own("/past", this::past);
-        own("/expiring", _ -> json(ExpiringPage.of(node.nodeId(), node.expiring())));
-        server.createContext(
-                "/segments",
-                exchange -> send(exchange, of(() -> oneByOne(() -> segments(exchange)))));
-        server.createContext("/", exchange -> send(exchange, notFound()));
+        own("/expiring", _ -> json(ExpiringPage.of(node().nodeId(), node().expiring())));
+        route("/segments", exchange -> oneByOne(() -> segments(exchange)));
+        route("/", _ -> notFound());
         server.start();
     }
 
     private void page(String path, Page page) {
-        server.createContext(
-                path,
-                exchange -> send(exchange, path.equals(path(exchange)) ? of(page) : notFound()));
+        route(path, _ -> page.answer());
+    }
+
+    private void route(String path, Function<HttpExchange, Answer> page) {
+        server.createContext(path, exchange -> send(exchange, respond(exchange, false, page)));
     }
 
     /// A page for [OwnMachine] alone.
     private void own(String path, Function<HttpExchange, Answer> page) {
-        server.createContext(
-                path,
-                exchange -> {
-                    if (!path.equals(path(exchange))) {
-                        send(exchange, notFound());
-                    } else if (!OwnMachine.asks(exchange)) {
-                        send(exchange, new Answer(403, TEXT, OwnMachine.REFUSAL));
-                    } else {
-                        send(exchange, of(() -> page.apply(exchange)));
-                    }
-                });
+        server.createContext(path, exchange -> send(exchange, respond(exchange, true, page)));
+    }
+
+    private Answer respond(
+            HttpExchange exchange, boolean ownMachineOnly, Function<HttpExchange, Answer> page) {
+        boolean isPublic =
+                !ownMachineOnly && !exchange.getLocalAddress().getAddress().isLoopbackAddress();
+        var headers = exchange.getRequestHeaders().getOrDefault("Host", List.of());
+        if (!path(exchange).equals(exchange.getHttpContext().getPath())) {
+            return notFound();
+        }
+        if (ownMachineOnly && !OwnMachine.asks(exchange)) {
+            return new Answer(403, TEXT, OwnMachine.REFUSAL);
+        }
+        if (!headers.stream().allMatch(host -> hosts.accepts(host, isPublic))) {
+            return new Answer(403, TEXT, AllowedHosts.REJECTION);
+        }
+        if (!started.isDone()) {
+            return path(exchange).equals("/livez")
+                    ? new Answer(200, TEXT, "ok\n")
+                    : new Answer(503, TEXT, "This node is starting or waiting for other nodes.\n");
+        }
+        return of(() -> page.apply(exchange));
+    }
+
+    private NodeView node() {
+        return started.join();
     }
 
     private static Answer json(String lines) {
@@ -186,29 +209,26 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private Answer metrics(HttpExchange exchange) {
-        if (!path(exchange).equals("/metrics")) {
-            return notFound();
-        }
-        var page = metrics.scrape(exchange.getRequestHeaders().getFirst("Accept"));
+        var page = metrics.join().scrape(exchange.getRequestHeaders().getFirst("Accept"));
         return new Answer(200, page.contentType(), page.body(), page.length());
     }
 
     private Answer segments(HttpExchange exchange) {
         var query = exchange.getRequestURI().getQuery();
-        if (!path(exchange).equals("/segments") || query == null || !query.startsWith(TOPIC)) {
+        if (query == null || !query.startsWith(TOPIC)) {
             return notFound();
         }
         var topic = query.substring(TOPIC.length());
-        if (node.image().topic(topic) == null) {
+        if (node().image().topic(topic) == null) {
             return new Answer(404, TEXT, "There is no topic %s.%n".formatted(topic));
         }
-        var page = SegmentPage.of(node.nodeId(), node.segments(topic));
+        var page = SegmentPage.of(node().nodeId(), node().segments(topic));
         return new Answer(200, SegmentPage.CONTENT_TYPE, page);
     }
 
     /// Users who may do everything, one a line: no request of Kafka's protocol tells who they are.
     private String admins() {
-        return node.image().users().values().stream()
+        return node().image().users().values().stream()
                 .filter(UserImage::admin)
                 .map(user -> user.name() + "\n")
                 .sorted()
@@ -220,8 +240,8 @@ public final class AdminServer implements AutoCloseable {
         if (query == null || !query.startsWith(GROUP)) {
             return notFound();
         }
-        var story = node.storyOf(query.substring(GROUP.length()));
-        return new Answer(200, SegmentPage.CONTENT_TYPE, GroupPage.of(node.nodeId(), story));
+        var story = node().storyOf(query.substring(GROUP.length()));
+        return new Answer(200, SegmentPage.CONTENT_TYPE, GroupPage.of(node().nodeId(), story));
     }
 
     private Answer past(HttpExchange exchange) {
@@ -229,14 +249,14 @@ public final class AdminServer implements AutoCloseable {
         if (query == null || !query.startsWith(GROUP)) {
             return notFound();
         }
-        if (node.image().featureLevel() < ClusterImage.CONSUMER_GROUPS_LEVEL) {
+        if (node().image().featureLevel() < ClusterImage.CONSUMER_GROUPS_LEVEL) {
             return new Answer(
                     409,
                     TEXT,
                     "Where groups were is remembered once all nodes have this version, and moldau cluster upgrade finalize has said so.\n");
         }
-        var past = node.pastOf(query.substring(GROUP.length()));
-        return json(PastPage.of(node.nodeId(), past, node.image()));
+        var past = node().pastOf(query.substring(GROUP.length()));
+        return json(PastPage.of(node().nodeId(), past, node().image()));
     }
 
     private static Answer answer(Health health) {
@@ -248,7 +268,7 @@ public final class AdminServer implements AutoCloseable {
     private Answer safeToStop() {
         var verdict =
                 SafeToStop.judge(
-                        node.nodeId(), node.image(), node.quorum(), node::minInsyncReplicas);
+                        node().nodeId(), node().image(), node().quorum(), node()::minInsyncReplicas);
         Map<String, Object> map = verdict.asMap();
         return new Answer(verdict.isSafe() ? 200 : 503, JSON, Json.of(map) + "\n");
     }

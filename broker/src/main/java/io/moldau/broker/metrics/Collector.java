@@ -1,5 +1,6 @@
 package io.moldau.broker.metrics;
 
+import io.moldau.peer.HostNames;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
+import javax.net.ssl.HttpsURLConnection;
 import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 
 /// An OpenTelemetry collector that takes metrics over HTTP.
@@ -18,8 +20,6 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.Expor
 public record Collector(URI address, Map<String, String> headers) {
     private static final String PATH = "/v1/metrics";
     private static final int TIMEOUT_MS = 10_000;
-    private static final int HTTP_PORT = 80;
-    private static final int HTTPS_PORT = 443;
 
     /// Both as OpenTelemetry has them.
     ///
@@ -51,16 +51,19 @@ public record Collector(URI address, Map<String, String> headers) {
     ///
     /// @throws IOException there is none
     void reach() throws IOException {
-        int standard = address.getScheme().equals("https") ? HTTPS_PORT : HTTP_PORT;
-        int port = address.getPort() < 0 ? standard : address.getPort();
+        var url = address.toURL(); // Unlike URI, it parses host names with an underscore.
+        int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.getHost(), port), TIMEOUT_MS);
+            socket.connect(new InetSocketAddress(url.getHost(), port), TIMEOUT_MS);
         }
     }
 
     /// @throws IOException it did not take them
     void send(ExportMetricsServiceRequest metrics) throws IOException {
         var connection = (HttpURLConnection) address.toURL().openConnection();
+        if (connection instanceof HttpsURLConnection tls && tls.getURL().getHost().contains("_")) {
+            tls.setHostnameVerifier(HostNames::isNamed);
+        }
         connection.setConnectTimeout(TIMEOUT_MS);
         connection.setReadTimeout(TIMEOUT_MS);
         connection.setInstanceFollowRedirects(false);

@@ -47,6 +47,10 @@ final class NodeCollector {
                 "Days for which others accept the certificate that is shown there",
                 Rows.of(node.certificates(), term -> List.of("listener", term.port())),
                 CertificateTerm::daysLeft);
+        into.gauge(
+                "moldau_cluster_port_unprotected",
+                "1 if the port between nodes accepts anyone although the settings call for authentication",
+                node.isPeerPortUnprotected() ? 1 : 0);
         into.info(
                 "kafka_exporter_build",
                 "There is no exporter; boards look for nodes by it",

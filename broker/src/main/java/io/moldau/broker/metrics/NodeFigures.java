@@ -82,6 +82,10 @@ public interface NodeFigures {
     /// For how long the certificates of this node hold.
     List<CertificateTerm> certificates();
 
+    /// Whether the port between nodes accepts unauthenticated connections although the settings
+    /// call for authentication.
+    boolean isPeerPortUnprotected();
+
     /// What has changed in the cluster since the node's start.
     ClusterChanges changes();
 }

@@ -48,6 +48,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -62,7 +63,7 @@ import org.junit.jupiter.api.Test;
 class AdminServerTest {
     private final Node node = new Node();
     private final AdminServer server =
-            AdminServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), node);
+            AdminServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), new AllowedHosts(List.of("kafka_1"), List.of()), CompletableFuture.completedFuture(node));
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<Socket> others = new ArrayList<>();
 
@@ -80,6 +81,11 @@ class AdminServerTest {
         @Override
         public int nodeId() {
             return 1;
+        }
+
+        @Override
+        public boolean isPeerPortUnprotected() {
+            return false;
         }
 
         @Override

@@ -26,7 +26,10 @@ public final class ReleasedVersion {
     public enum Release {
         /// Commit e2bd9eb: feature level 1, no transactions.
         FIRST,
-        LAST;
+        /// The last version without users and without `cluster.secret`.
+        LAST,
+        /// Commit 45460381, which ignores Kafka's inter-broker security settings.
+        WITH_USERS;
 
         private String resource() {
             return "/released/%s.jar.zst".formatted(name().toLowerCase(Locale.ROOT));

@@ -1,0 +1,104 @@
+package io.moldau.broker.internode;
+
+import io.moldau.quorum.bootstrap.StoredMembership;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// How the port between nodes was protected at this node's last start. It is kept in the file
+/// `port-protection` of the quorum directory, which released versions ignore.
+public enum PeerHistory {
+    /// The node belongs to no cluster yet.
+    NEW,
+    /// The node founded a cluster alone and no other node has joined.
+    ALONE,
+    /// A member of a cluster, without the file: the other nodes may expect no protection.
+    OPEN,
+    /// The port needed protection and had none, so it was closed or on loopback.
+    CONFINED,
+    /// TLS without client certificates.
+    ENCRYPTED,
+    /// Other nodes had to authenticate.
+    AUTHENTICATED;
+
+    private static final String FILE = "port-protection";
+
+    /// Reads the history without writing anything.
+    ///
+    /// @throws UncheckedIOException if a file cannot be read
+    /// @throws IllegalStateException if a file is corrupt
+    public static PeerHistory read(Path quorumDirectory) {
+        if (StoredMembership.read(quorumDirectory).flatMap(StoredMembership::place).isEmpty()) {
+            boolean founded =
+                    text(quorumDirectory.resolve("quorum.properties")).stream()
+                            .flatMap(String::lines)
+                            .anyMatch(line -> line.startsWith("cluster.id="));
+            return founded ? ALONE : NEW;
+        }
+        // Content that is not understood counts as the strictest value.
+        return text(quorumDirectory.resolve(FILE))
+                .map(text ->
+                        Stream.of(CONFINED, ENCRYPTED)
+                                .filter(history -> history.text().equals(text))
+                                .findFirst()
+                                .orElse(AUTHENTICATED))
+                .orElse(OPEN);
+    }
+
+    private static Optional<String> text(Path file) {
+        if (Files.isRegularFile(file.getParent()) || Files.notExists(file)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Files.readString(file));
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(
+                    "%s cannot be read (%s): check its permissions".formatted(file, unreadable),
+                    unreadable);
+        }
+    }
+
+    private String text() {
+        return name().toLowerCase(Locale.ROOT) + "\n";
+    }
+
+    /// Makes this the history that the next start reads. It is durable on return.
+    ///
+    /// @throws UncheckedIOException if it cannot be written
+    public void write(Path quorumDirectory) {
+        var file = quorumDirectory.resolve(FILE);
+        var wanted = this == OPEN ? Optional.<String>empty() : Optional.of(text());
+        if (text(file).equals(wanted)) {
+            return;
+        }
+        try {
+            if (wanted.isEmpty()) {
+                Files.delete(file);
+            } else {
+                var temporary = Files.writeString(quorumDirectory.resolve(FILE + ".tmp"), text());
+                sync(temporary);
+                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            }
+            sync(quorumDirectory);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(
+                    "%s cannot be written (%s): check the disk".formatted(file, failed), failed);
+        }
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (var channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.moldau.broker.internode;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.HostPort;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.NodeListener;
+import io.moldau.broker.internode.PeerPolicy.Kind;
+import io.moldau.peer.PeerAddress;
+import io.moldau.peer.PeerEngines;
+import io.moldau.peer.PeerProtection;
+import io.moldau.peer.PeerProtection.Fallback;
+import io.moldau.peer.PeerSecret;
+import io.moldau.peer.PeerTls;
+import io.moldau.proto.replication.ReplicationGrpc;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Applies [PeerPolicy] to a node's settings and files.
+public final class PeerPlan {
+    private final BrokerConfig config;
+    private final PeerFacts facts;
+    private final PeerPolicy policy;
+
+    private PeerPlan(BrokerConfig config) {
+        this.config = config;
+        var history = PeerHistory.read(quorumDirectory());
+        this.facts = PeerFacts.of(config, history, isLoopback(config.cluster().listen()));
+        this.policy = PeerPolicy.decide(facts, this::defectOf);
+    }
+
+    /// Decides and validates the credentials. Reads files; writes and binds nothing.
+    ///
+    /// @throws InvalidSettingException if the node must not start with these settings
+    /// @throws IllegalStateException if the quorum directory is corrupt
+    /// @throws UncheckedIOException if the quorum directory cannot be read
+    public static PeerPlan of(BrokerConfig config) {
+        var plan = new PeerPlan(config);
+        if (plan.policy.kind() == Kind.EXPLICIT) {
+            var _ = plan.explicit();
+        }
+        return plan;
+    }
+
+    private static boolean isLoopback(HostPort listen) {
+        if (listen.host().isEmpty()) {
+            return false;
+        }
+        var address = new InetSocketAddress(listen.host(), listen.port());
+        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
+    }
+
+    public PeerPolicy policy() {
+        return policy;
+    }
+
+    public Path quorumDirectory() {
+        return config.metadataDir().resolve("quorum");
+    }
+
+    /// Whether the port is bound to loopback instead of the configured address.
+    public boolean movesToLoopback() {
+        return policy.kind() == Kind.LOOPBACK
+                || (policy.kind() == Kind.CLOSED
+                        && !facts.loopback()
+                        && !facts.cluster().listenNamed());
+    }
+
+    private Optional<String> defectOf(NodeListener listener) {
+        try {
+            if (listener.usesSasl()) {
+                var _ = password(listener);
+            }
+            if (listener.usesTls()) {
+                engines(listener).close();
+            }
+            return Optional.empty();
+        } catch (InvalidSettingException | IllegalArgumentException unusable) {
+            return Optional.of(String.valueOf(unusable.getMessage()).replaceFirst("\\.$", ""));
+        }
+    }
+
+    private String password(NodeListener listener) {
+        return config.plugins().call(() -> ListenerPassword.of(listener));
+    }
+
+    private ListenerEngines engines(NodeListener listener) {
+        return new ListenerEngines(
+                listener,
+                NodeListener.interBroker(config),
+                facts.requiresCertificate(listener),
+                config.plugins());
+    }
+
+    /// Loads the credentials.
+    public PeerProtection protection() {
+        return switch (policy.kind()) {
+            case EXPLICIT -> explicit();
+            case LISTENER -> byListener(facts.listener().orElseThrow());
+            case OPEN, LOOPBACK -> PeerProtection.of(Optional.empty(), Optional.empty());
+            // The node must still be able to dial itself.
+            case CLOSED ->
+                    PeerProtection.ofListener(
+                            Optional.empty(),
+                            Optional.of(PeerSecret.random()),
+                            new Fallback.Never(),
+                            policy.description());
+        };
+    }
+
+    private PeerProtection explicit() {
+        var cluster = facts.cluster();
+        try {
+            return PeerProtection.of(
+                    cluster.tls().map(tls -> new PeerTls(tls.certificate(), tls.key(), tls.trusted())),
+                    cluster.secret().map(secret -> new PeerSecret(secret.read(), secret.required())));
+        } catch (UncheckedIOException unusable) {
+            throw new InvalidSettingException(
+                    "%s; check cluster.tls.certificate, cluster.tls.key and cluster.tls.trusted."
+                            .formatted(unusable.getMessage()));
+        }
+    }
+
+    private PeerProtection byListener(NodeListener listener) {
+        var only = Optional.of(listener);
+        var hint =
+                "this node uses the credentials of %s; all nodes need that listener's settings%s, or the same cluster.secret; to join a cluster without protection, set cluster.protection=none"
+                        .formatted(listener, listener.usesSasl() ? " and the same password" : "");
+        return PeerProtection.ofListener(
+                only.filter(NodeListener::usesTls).<PeerEngines>map(this::engines),
+                only.filter(NodeListener::usesSasl).map(this::password).map(PeerSecret::ofPassword),
+                fallback(),
+                hint);
+    }
+
+    private Fallback fallback() {
+        if (facts.mode() == PeerFacts.Mode.OPTIONAL) {
+            return new Fallback.Always();
+        }
+        if (!facts.controllersMayBeOpen()) {
+            return new Fallback.Never();
+        }
+        return new Fallback.WithOpenControllers(
+                facts.cluster().join().stream()
+                        .map(address -> new PeerAddress(address.host(), address.port()))
+                        .collect(Collectors.toUnmodifiableSet()),
+                Set.of(ReplicationGrpc.SERVICE_NAME));
+    }
+}

@@ -1,0 +1,8 @@
+/// How the port between nodes is protected: the decision ([PeerPolicy]), and the certificates and
+/// the password that Kafka's controller or inter-broker listener provides for it.
+///
+/// The handshakes themselves are in `io.moldau.peer`.
+@NullMarked
+package io.moldau.broker.internode;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,184 @@
+package io.moldau.chaos.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.Authority;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.BrokerProcess.Launch;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Three nodes as containers run them: with underscores in their host names, mutual TLS from
+/// Kafka's settings, and the probes and the preStop hook of the StatefulSet.
+@Timeout(400)
+class DeployedNodesIT {
+    private static final int NODES = 3;
+    private static final Duration SETTLES = Duration.ofMinutes(2);
+
+    @TempDir Path folder;
+    private final List<Integer> clusterPorts = freePorts();
+    private final List<Integer> adminPorts = freePorts();
+    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private final List<Process> tools = new ArrayList<>();
+    private final CountDownLatch pushed = new CountDownLatch(1);
+    private HttpServer collector;
+
+    private static List<Integer> freePorts() {
+        return Stream.generate(Acceptance::freePort).limit(NODES).toList();
+    }
+
+    @AfterEach
+    void stop() {
+        tools.forEach(Process::destroyForcibly);
+        nodes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+        collector.stop(0);
+    }
+
+    private Map<String, String> environment() {
+        return Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "MOLDAU_JVM_OPTS",
+                "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + folder.resolve("hosts"));
+    }
+
+    private void prepare() throws Exception {
+        collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        collector.createContext(
+                "/v1/metrics",
+                exchange -> {
+                    exchange.getRequestBody().readAllBytes();
+                    exchange.sendResponseHeaders(200, -1);
+                    exchange.close();
+                    pushed.countDown();
+                });
+        collector.start();
+        Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost kafka_0 kafka_1 kafka_2 otel_1 other_1\n");
+        var authority = new Authority(folder.resolve("certificates"));
+        var join =
+                IntStream.range(0, NODES)
+                        .mapToObj(i -> "kafka_" + i + ":" + clusterPorts.get(i))
+                        .collect(Collectors.joining(","));
+        for (int i = 0; i < NODES; i++) {
+            var host = "kafka_" + i;
+            Files.writeString(folder.resolve("certificates/names"), "subjectAltName=DNS:" + host);
+            var keyStore = Files.writeString(folder.resolve(host + ".pem"), authority.issue());
+            int port = Acceptance.freePort();
+            var listeners = "PLAINTEXT://" + host + ":" + port + ",SSL://" + host + ":" + Acceptance.freePort();
+            nodes.add(
+                    BrokerProcess.of(
+                            Launch.bare(Acceptance.executable(), folder.resolve(host), port, environment())
+                                    .withOverrides(
+                                            "log.dirs=data",
+                                            "listeners=" + listeners,
+                                            "advertised.listeners=" + listeners,
+                                            "cluster.listen=" + host + ":" + clusterPorts.get(i),
+                                            "cluster.join=" + join,
+                                            "admin.listen=" + host + ":" + adminPorts.get(i),
+                                            "security.inter.broker.protocol=SSL",
+                                            "ssl.client.auth=required",
+                                            "ssl.keystore.type=PEM",
+                                            "ssl.keystore.location=" + keyStore,
+                                            "ssl.truststore.type=PEM",
+                                            "ssl.truststore.location=" + authority.trusted(),
+                                            "otel.metric.export.interval=2000",
+                                            "otel.exporter.otlp.endpoint=http://otel_1:" + collector.getAddress().getPort())));
+        }
+    }
+
+    @Test
+    void theyFormAClusterAndStopOnlyWhenItIsSafe() throws Exception {
+        prepare();
+
+        // A node that waits for the others lives, is not ready, and may stop at once.
+        nodes.getFirst().launch();
+        awaitStatus(0, "/livez", 200);
+        assertThat(status(0, "/readyz")).isEqualTo(503);
+        assertThat(preStop(0).waitFor(30, TimeUnit.SECONDS)).isTrue();
+
+        nodes.subList(1, NODES).forEach(BrokerProcess::launch);
+        IntStream.range(0, NODES).forEach(i -> awaitStatus(i, "/readyz", 200));
+        assertThat(pushed.await(1, TimeUnit.MINUTES)).isTrue();
+        var bootstrap = "kafka_0:" + nodes.getFirst().port();
+        var tool = start(Acceptance.executable().toString(), "clients", "--bootstrap-server", bootstrap);
+        var output = tool.inputReader().lines().toList();
+        assertThat(tool.waitFor()).as(output.toString()).isZero();
+
+        // While one node is down, the hook holds the next one.
+        assertThat(nodes.get(2).stop()).isZero();
+        awaitStatus(1, "/safe-to-stop", 503);
+        var hook = preStop(1);
+        assertThat(hook.waitFor(2, TimeUnit.SECONDS)).isFalse();
+        nodes.get(2).start();
+        assertThat(hook.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        assertThat(hook.exitValue()).isZero();
+        assertThat(status(1, "/safe-to-stop")).isEqualTo(200);
+
+        // A certificate is still verified against a name with an underscore.
+        var misnamed =
+                BrokerProcess.of(
+                        Launch.bare(Acceptance.executable(), folder.resolve("misnamed"), 0, environment())
+                                .withOverrides(
+                                        "log.dirs=data",
+                                        "listeners=PLAINTEXT://127.0.0.1:0",
+                                        "admin.listen=none",
+                                        "cluster.listen=127.0.0.1:" + Acceptance.freePort(),
+                                        "cluster.join=other_1:" + clusterPorts.getFirst(),
+                                        "cluster.tls.certificate=../certificates/node.crt",
+                                        "cluster.tls.key=../certificates/node.key",
+                                        "cluster.tls.trusted=../certificates/ca.pem"));
+        nodes.add(misnamed);
+        misnamed.launch();
+        await().atMost(SETTLES)
+                .untilAsserted(() -> assertThat(misnamed.logText()).contains("names [kafka_0], not other_1"));
+    }
+
+    /// The command of the manifest's preStop hook, with this node's admin port.
+    private Process preStop(int index) throws IOException {
+        var manifest = Files.readString(Acceptance.checkout().resolve("deploy/kubernetes/moldau.yaml"));
+        int begin = manifest.indexOf("- |\n", manifest.indexOf("preStop:")) + "- |\n".length();
+        var script = manifest.substring(begin, manifest.indexOf("- wait-until-safe"));
+        return start("bash", "-c", script, "wait-until-safe", adminPorts.get(index).toString(), "300");
+    }
+
+    private Process start(String... command) throws IOException {
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment());
+        tools.add(builder.start());
+        return tools.getLast();
+    }
+
+    private void awaitStatus(int index, String path, int expected) {
+        await(path).atMost(SETTLES).ignoreExceptions().until(() -> status(index, path), status -> status == expected);
+    }
+
+    private int status(int index, String path) throws IOException {
+        var address = URI.create("http://127.0.0.1:" + adminPorts.get(index) + path);
+        var connection = (HttpURLConnection) address.toURL().openConnection();
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.moldau.chaos.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.chaos.load.DeliveryChecker;
+import io.moldau.chaos.load.Producers;
+import io.moldau.chaos.load.Records;
+import io.moldau.chaos.released.ReleasedVersion;
+import io.moldau.chaos.released.ReleasedVersion.Release;
+import io.moldau.chaos.released.ReleasedVersion.Version;
+import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.Authority;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.BrokerProcess.Launch;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A cluster of 45460381 with users and no `cluster.secret` is upgraded node by node, and then its
+/// port between nodes is closed as `docs/security.md` describes, while a client produces.
+@Timeout(600)
+class PortBetweenNodesIT {
+    private static final int NODES = 3;
+    private static final String TOPIC = "orders";
+    private static final Duration RECOVERS = Duration.ofMinutes(2);
+    private static final String INTER_BROKER =
+            """
+            security.inter.broker.protocol=SASL_SSL
+            sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512
+            listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="node" password="pw";
+            """;
+
+    @TempDir Path folder;
+    private final List<Ports> ports = Stream.generate(Ports::free).limit(NODES).toList();
+    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private Authority authority;
+
+    private record Ports(int plain, int sasl, int cluster, int admin) {
+        static Ports free() {
+            return new Ports(
+                    Acceptance.freePort(),
+                    Acceptance.freePort(),
+                    Acceptance.freePort(),
+                    Acceptance.freePort());
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+    }
+
+    /// The first node's port between nodes is bound to every interface.
+    private Path configure(int index, String more) throws IOException {
+        var own = ports.get(index);
+        var text =
+                """
+                log.dirs=data
+                listeners=PLAINTEXT://127.0.0.1:%s,SASL_SSL://127.0.0.1:%s
+                cluster.listen=%s:%s
+                cluster.join=%s
+                admin.listen=127.0.0.1:%s
+                sasl.enabled.mechanisms=SCRAM-SHA-512
+                ssl.keystore.type=PEM
+                ssl.keystore.location=%s
+                ssl.truststore.type=PEM
+                ssl.truststore.location=%s
+                """
+                        .formatted(
+                                own.plain(),
+                                own.sasl(),
+                                index == 0 ? "" : "127.0.0.1",
+                                own.cluster(),
+                                addresses(ports.stream().map(Ports::cluster)),
+                                own.admin(),
+                                folder.resolve("node.pem"),
+                                authority.trusted());
+        return Files.writeString(folder.resolve(index + ".properties"), text + more);
+    }
+
+    private static String addresses(Stream<Integer> ports) {
+        return ports.map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    }
+
+    @Test
+    void anOpenClusterWithUsersUpgradesAndThenClosesThePort() throws Exception {
+        // given: the first node has no inter-broker settings; the release ignores the others'
+        authority = new Authority(folder.resolve("certificates"));
+        Files.writeString(folder.resolve("node.pem"), authority.issue());
+        var version = ReleasedVersion.beside("open-port", Release.WITH_USERS);
+        version.runs(Version.RELEASED);
+        for (int i = 0; i < NODES; i++) {
+            var file = configure(i, i == 0 ? "" : INTER_BROKER);
+            var password = Map.of("MOLDAU_ADMIN_PASSWORD", "admins-own");
+            var home = folder.resolve("node" + i);
+            nodes.add(
+                    BrokerProcess.of(
+                            Launch.bare(version.executable(), home, ports.get(i).plain(), password)
+                                    .withArguments("--config", file.toString(), "--admin-user", "admin")));
+        }
+        nodes.forEach(BrokerProcess::launch);
+        nodes.forEach(BrokerProcess::awaitServing);
+        var bootstrap = addresses(ports.stream().map(Ports::sasl));
+        var login = authority.login("admin", "admins-own");
+        try (var open = new ClusterView(nodes.getFirst().bootstrap())) {
+            await().atMost(RECOVERS).until(() -> !open.admin().describeUserScramCredentials().users().get().isEmpty());
+            open.awaitNodes(NODES);
+            open.create(new NewTopic(TOPIC, NODES, (short) NODES).configs(Map.of("min.insync.replicas", "2")));
+        }
+        var producers = new Producers(bootstrap, TOPIC, NODES, login);
+        try (producers;
+                var view = new ClusterView(bootstrap, login)) {
+            producers.start(1);
+
+            // when / then
+            version.runs(Version.TODAYS);
+            for (int i = 0; i < NODES; i++) {
+                restart(i, view, producers);
+                assertThat(nodes.get(i).logText()).containsPattern("ERROR.*founded without protection");
+                assertThat(metrics(i)).contains("moldau_cluster_port_unprotected 1");
+            }
+            for (var mode : List.of("optional", "required")) {
+                for (int i = 0; i < NODES; i++) {
+                    configure(i, INTER_BROKER + "cluster.protection=" + mode);
+                    restart(i, view, producers);
+                    assertThat(metrics(i))
+                            .contains(
+                                    "moldau_cluster_port_unprotected " + (mode.equals("optional") ? 1 : 0),
+                                    "moldau_certificate_days_left{listener=\"cluster.listen\"}");
+                }
+            }
+        }
+        var history = new ArrayList<>(producers.history());
+        history.addAll(Records.readBack(bootstrap, TOPIC, NODES, login));
+        assertThat(DeliveryChecker.check(history)).isEmpty();
+        assertThat(producers.failures()).isEmpty();
+        assertStrangerIsRejected();
+        assertNoFallbackWithoutTheSettings();
+    }
+
+    private void restart(int index, ClusterView view, Producers producers) {
+        assertThat(nodes.get(index).stop()).isZero();
+        nodes.get(index).start();
+        view.awaitFullIsr(TOPIC);
+        long now = System.nanoTime();
+        await().atMost(RECOVERS).until(() -> producers.allAcknowledgedSince(now));
+    }
+
+    private String metrics(int index) throws IOException {
+        var address = URI.create("http://127.0.0.1:" + ports.get(index).admin() + "/metrics");
+        try (var in = address.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private void assertStrangerIsRejected() {
+        var launch =
+                Launch.of(Acceptance.executable(), folder.resolve("stranger"), Acceptance.freePort())
+                        .withOverrides(
+                                "cluster.listen=127.0.0.1:" + Acceptance.freePort(),
+                                "cluster.join=127.0.0.1:" + ports.get(1).cluster(),
+                                "admin.listen=none");
+        var stranger = BrokerProcess.of(launch);
+        nodes.add(stranger);
+        stranger.launch();
+        await().atMost(RECOVERS)
+                .untilAsserted(() -> assertThat(nodes.get(1).logText()).contains("it does not speak TLS"));
+        try (var view = new ClusterView(nodes.getFirst().bootstrap())) {
+            assertThat(ClusterView.get(view.admin().describeCluster().nodes())).hasSize(NODES);
+        }
+    }
+
+    private void assertNoFallbackWithoutTheSettings() throws IOException {
+        var node = nodes.get(2);
+        node.kill();
+        configure(2, "");
+        node.launch();
+        await().atMost(RECOVERS).until(() -> !node.isAlive());
+        assertThat(node.exitStatus()).isEqualTo(3);
+        assertThat(node.logText()).contains("protected at the last start");
+    }
+}
