@@ -23,6 +23,7 @@
     <module>kafka-tools-4.3.1</module>
     <module>kafka-tools-3.9.1</module>
     <module>kafka-tools-2.8.2</module>
+    <module>strimzi-oauth</module>
   </modules>
 
   <build>

@@ -43,7 +43,17 @@ public final class SaslAuthenticateHandler
             return CompletableFuture.completedFuture(
                     errorResponse(request, Errors.ILLEGAL_SASL_STATE, NOT_ASKED_FOR));
         }
-        return switch (login.get().prove(request.authBytes())) {
+        return login.get()
+                .prove(request.authBytes(), context.connection().eventLoop())
+                .thenCompose(reply -> respond(context, request, login.get(), reply));
+    }
+
+    private CompletableFuture<SaslAuthenticateResponseData> respond(
+            RequestContext context,
+            SaslAuthenticateRequestData request,
+            SaslLogin login,
+            SaslLogin.Reply reply) {
+        return switch (reply) {
             case SaslLogin.Reply.Token(var bytes, var sessionMs) ->
                     CompletableFuture.completedFuture(
                             bytes == null && context.apiVersion() == BARE_TOKEN
@@ -57,7 +67,7 @@ public final class SaslAuthenticateHandler
                         context.apiVersion() == BARE_TOKEN
                                 ? null
                                 : errorResponse(request, error, message);
-                yield Refusals.later(context.connection(), login.get(), answer);
+                yield Refusals.later(context.connection(), login, answer);
             }
         };
     }

@@ -8,6 +8,7 @@ import io.moldau.broker.security.CertificateWatch;
 import io.moldau.broker.security.DelegationTokens;
 import io.moldau.broker.security.LiveSecurity;
 import io.moldau.broker.security.ScramUsers;
+import io.moldau.broker.security.SecurityProviders;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import java.util.List;
@@ -29,6 +30,7 @@ record ClientSecurity(
     /// @throws InvalidSettingException nobody could come in on one of them
     static ClientSecurity open(
             BrokerConfig config, Supplier<ClusterImage> image, boolean mayBeChanged, Clock clock) {
+        SecurityProviders.install(config);
         var users = ScramUsers.of(image);
         var tokens =
                 new DelegationTokens(
@@ -37,10 +39,15 @@ record ClientSecurity(
                 config.listeners().stream()
                         .map(listener -> new LiveSecurity(listener, users, tokens, clock))
                         .toList();
-        for (var listener : listeners) {
-            if (!mayBeChanged || listener.refusal(config).isEmpty()) {
-                listener.take(config);
+        try {
+            for (var listener : listeners) {
+                if (!mayBeChanged || listener.refusal(config).isEmpty()) {
+                    listener.take(config);
+                }
             }
+        } catch (InvalidSettingException invalid) {
+            listeners.forEach(LiveSecurity::close);
+            throw invalid;
         }
         var nodesCertificate = config.cluster().tls().map(ClusterConfig.Tls::certificate);
         return new ClientSecurity(
@@ -67,5 +74,6 @@ record ClientSecurity(
     @Override
     public void close() {
         certificates.close();
+        listeners.forEach(LiveSecurity::close);
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.ListenerOptions;
 import io.moldau.broker.net.ListenerConfig;
 import io.moldau.broker.net.NetConfig;
 import io.moldau.broker.security.LiveSecurity;
@@ -15,12 +16,16 @@ final class Listening {
     static NetConfig netConfig(BrokerConfig config, List<LiveSecurity> security) {
         var listeners = new ArrayList<ListenerConfig>();
         for (var spec : config.listeners()) {
+            var options = new ListenerOptions(config, spec);
             listeners.add(
                     new ListenerConfig(
                             spec.name(),
                             spec.host(),
                             spec.port(),
-                            Integer.MAX_VALUE,
+                            options.maxConnections().orElse(Integer.MAX_VALUE),
+                            Math.min(
+                                    options.networkThreads().orElse(0),
+                                    NetConfig.defaultNetworkThreads()),
                             security.get(listeners.size())));
         }
         long queuedBytes = config.getLong("queued.max.request.bytes");

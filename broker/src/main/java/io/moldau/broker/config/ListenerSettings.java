@@ -5,57 +5,74 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/// What holds for one listener: `listener.name.NAME.` before a setting wins over the setting alone,
-/// and a SASL mechanism's name may stand between them.
+/// The settings of one listener. `listener.name.NAME.MECHANISM.KEY` overrides
+/// `listener.name.NAME.KEY`, which overrides `KEY`. As in Kafka, both names are in lower case.
 final class ListenerSettings {
     static final String PREFIX = "listener.name.";
 
-    /// What Kafka's classes ask for.
     private static final List<Setting> SECURITY =
-            Stream.of(TlsSettings.ALL, SaslSettings.ALL, List.of(SaslSettings.CALLBACK_HANDLER))
+            Stream.of(TlsSettings.ALL, SaslSettings.ALL, SaslSettings.PER_MECHANISM_ONLY)
                     .flatMap(List::stream)
                     .toList();
+
+    /// Security settings that Kafka does not read after a listener prefix alone.
+    private static final Set<String> NOT_PER_LISTENER =
+            Set.of(
+                    "sasl.jaas.config",
+                    "sasl.server.callback.handler.class",
+                    "sasl.login.class",
+                    "sasl.login.callback.handler.class",
+                    "sasl.mechanism.inter.broker.protocol",
+                    "sasl.mechanism.controller.protocol");
+
+    /// For these mechanisms a broker's own login only serves its connections to other brokers.
+    private static final Set<String> MECHANISMS_WITHOUT_LOGIN =
+            Set.of("plain", "scram-sha-256", "scram-sha-512", "oauthbearer");
+
+    private static final Set<String> NETWORK = Set.of("max.connections", "num.network.threads");
 
     private static final Setting CONNECTION_RATE = QuotaSettings.CONNECTION_RATE;
 
     private ListenerSettings() {}
 
-    /// What `key` sets for one listener, under that name; empty if it is nothing that one listener
-    /// can have for itself.
+    /// The setting that a listener-prefixed key sets, named `key`; empty if the key has no effect.
     static Optional<Setting> find(String key) {
         int end = key.startsWith(PREFIX) ? key.indexOf('.', PREFIX.length()) : -1;
-        if (end < 0) {
+        if (end <= PREFIX.length() || !key.equals(key.toLowerCase(Locale.ROOT))) {
             return Optional.empty();
         }
         String name = key.substring(end + 1);
-        return security(name)
-                .or(() -> Optional.of(CONNECTION_RATE).filter(rate -> rate.name().equals(name)))
-                .map(setting -> setting.named(key));
+        return security(name).or(() -> network(name)).map(setting -> setting.named(key));
     }
 
     static boolean contains(String key) {
         return find(key).isPresent();
     }
 
-    /// @return by their names, as Kafka's own classes expect them; what is not set is left out
-    /// @throws InvalidSettingException one cannot be read
+    /// The typed security settings by Kafka's names, without those that are not set. A setting for
+    /// one mechanism keeps its mechanism prefix.
+    ///
+    /// @throws InvalidSettingException if a value cannot be parsed
     static Map<String, Object> of(ListenerSpec listener, Layers layers) {
         Map<String, Object> values = new HashMap<>();
         for (Setting setting : SECURITY) {
-            layers.value(setting).ifPresent(value -> values.put(setting.name(), value));
+            if (!SaslSettings.PER_MECHANISM_ONLY.contains(setting)) {
+                layers.value(setting).ifPresent(value -> values.put(setting.name(), value));
+            }
         }
         if (listener.securityProtocol() == SecurityProtocol.SASL_SSL) {
-            // As in Kafka: who logs in needs no certificate, unless this very listener wants one.
+            // As in Kafka, only the listener-prefixed setting applies to a SASL_SSL listener.
             values.put("ssl.client.auth", "none");
         }
         String prefix = prefix(listener);
         for (String key : layers.names()) {
-            if (key.startsWith(prefix)) {
+            if (key.startsWith(prefix) && key.equals(key.toLowerCase(Locale.ROOT))) {
                 String name = key.substring(prefix.length());
                 security(name)
                         .flatMap(setting -> value(setting.named(key), layers))
@@ -65,15 +82,20 @@ final class ListenerSettings {
         return Map.copyOf(values);
     }
 
-    private static String prefix(ListenerSpec listener) {
+    static String prefix(ListenerSpec listener) {
         return PREFIX + listener.name().toLowerCase(Locale.ROOT) + ".";
     }
 
     /// How many new connections one listener accepts in a second.
     static int connectionRate(ListenerSpec listener, Layers layers) {
-        return value(CONNECTION_RATE.named(prefix(listener) + CONNECTION_RATE.name()), layers)
-                .map(Integer.class::cast)
-                .orElse(Integer.MAX_VALUE);
+        return intOverride(listener, CONNECTION_RATE.name(), layers).orElse(Integer.MAX_VALUE);
+    }
+
+    /// The listener's own value of an integer setting; empty if it has none.
+    static Optional<Integer> intOverride(ListenerSpec listener, String name, Layers layers) {
+        return find(prefix(listener) + name)
+                .flatMap(setting -> value(setting, layers))
+                .map(Integer.class::cast);
     }
 
     /// What a list for one listener begins with when something is appended to it.
@@ -86,15 +108,48 @@ final class ListenerSettings {
                 .orElse("");
     }
 
-    /// @param name perhaps with a mechanism in front, as in `plain.sasl.jaas.config`
-    private static Optional<Setting> security(String name) {
-        String behindMechanism = name.substring(name.indexOf('.') + 1);
-        return SECURITY.stream()
-                .filter(s -> s.name().equals(name) || s.name().equals(behindMechanism))
-                .findFirst();
+    /// Whether `name` is a security setting, with or without a mechanism prefix.
+    static boolean isSecurity(String name) {
+        return named(name).or(() -> named(name.substring(name.indexOf('.') + 1))).isPresent();
     }
 
-    /// What somebody has set; a listener has no defaults of its own.
+    /// @param name the key without its listener prefix, such as `plain.sasl.jaas.config`
+    private static Optional<Setting> security(String name) {
+        int dot = name.indexOf('.');
+        return named(name)
+                .filter(_ -> !NOT_PER_LISTENER.contains(name))
+                .or(() ->
+                        named(name.substring(dot + 1))
+                                .filter(setting ->
+                                        dot > 0 && appliesTo(name.substring(0, dot), setting)));
+    }
+
+    private static boolean appliesTo(String mechanism, Setting setting) {
+        return switch (setting.name()) {
+            case "sasl.jaas.config",
+                    "sasl.server.callback.handler.class",
+                    "connections.max.reauth.ms" ->
+                    true;
+            case "sasl.login.class", "sasl.login.callback.handler.class" ->
+                    !MECHANISMS_WITHOUT_LOGIN.contains(mechanism);
+            case "sasl.kerberos.service.name" -> mechanism.equals("gssapi");
+            default ->
+                    mechanism.equals("oauthbearer")
+                            && setting.name().startsWith("sasl.oauthbearer.");
+        };
+    }
+
+    private static Optional<Setting> named(String name) {
+        return SECURITY.stream().filter(setting -> setting.name().equals(name)).findFirst();
+    }
+
+    private static Optional<Setting> network(String name) {
+        return NETWORK.contains(name)
+                ? SettingTable.broker(name)
+                : Optional.of(CONNECTION_RATE).filter(rate -> rate.name().equals(name));
+    }
+
+    /// The value that is set; a listener has no defaults of its own.
     private static Optional<Object> value(Setting own, Layers layers) {
         boolean fixed = own.updateMode() == UpdateMode.READ_ONLY;
         String text = fixed ? layers.startedWith().get(own.name()) : layers.text(own.name());

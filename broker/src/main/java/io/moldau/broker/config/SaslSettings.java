@@ -20,17 +20,19 @@ final class SaslSettings {
                                     ConfigDef.Type.LIST,
                                     "GSSAPI",
                                     "The mechanisms that clients may choose from: SCRAM-SHA-256,"
-                                            + " SCRAM-SHA-512, PLAIN, OAUTHBEARER, GSSAPI. The last needs"
+                                            + " SCRAM-SHA-512, PLAIN, OAUTHBEARER, GSSAPI, or one that a"
+                                            + " login module provides. GSSAPI needs"
                                             + " gssapi.sasl.jaas.config: where it stands alone and has"
                                             + " none, both kinds of SCRAM are offered.")
                             .perBroker(),
                     unset(
                                     "sasl.jaas.config",
                                     ConfigDef.Type.PASSWORD,
-                                    "Users in the form of JAAS, as"
-                                            + " listener.name.NAME.plain.sasl.jaas.config with"
-                                            + " user_NAME=\"password\". A file that the Java property"
-                                            + " java.security.auth.login.config names does the same.")
+                                    "The JAAS entry of one mechanism; as in Kafka, it is read only as"
+                                            + " listener.name.NAME.MECHANISM.sasl.jaas.config. For PLAIN,"
+                                            + " user_NAME=\"password\" defines a user. The file that the Java"
+                                            + " property java.security.auth.login.config names is the"
+                                            + " default.")
                             .perBroker(),
                     ofInt(
                             "sasl.server.max.receive.size",
@@ -50,8 +52,26 @@ final class SaslSettings {
                     unset(
                             "sasl.oauthbearer.jwks.endpoint.url",
                             ConfigDef.Type.STRING,
-                            "Where the keys are that tokens are signed with, as an https or a file"
-                                    + " URL. Without it, tokens need no signature: for tests only."),
+                            "The https or file URL of the keys that tokens are signed with. A"
+                                    + " listener that has it never accepts unsigned tokens."),
+                    ofType(
+                            "sasl.oauthbearer.jwt.validator.class",
+                            ConfigDef.Type.STRING,
+                            "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator",
+                            "The JwtValidator plug-in that validates OAUTHBEARER tokens."),
+                    ofType(
+                            "principal.builder.class",
+                            ConfigDef.Type.STRING,
+                            "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
+                            "The KafkaPrincipalBuilder plug-in that builds the principal of a"
+                                    + " connection, on listeners of every protocol."),
+                    ofLong(
+                                    "authentication.plugin.timeout.ms",
+                                    10_000,
+                                    "How long a connection waits for one call of a callback handler,"
+                                            + " token validator, principal builder or SSL engine"
+                                            + " factory before its authentication fails.")
+                            .allowing(Range.atLeast(1)),
                     ofLong(
                             "sasl.oauthbearer.jwks.endpoint.refresh.ms",
                             3_600_000,
@@ -125,10 +145,24 @@ final class SaslSettings {
                             "GSSAPI",
                             "Accepted, without effect: the metadata quorum is built in."));
 
-    /// Means something behind a listener and a mechanism only. What it names is not looked up: the
-    /// classes that exist are Kafka's own, whose names differ between its versions.
-    static final Setting CALLBACK_HANDLER =
-            unset("sasl.server.callback.handler.class", ConfigDef.Type.STRING, "");
+    /// Kafka reads these only as `listener.name.NAME.MECHANISM.KEY`.
+    ///
+    /// All settings that name a class are read-only, so a client cannot make the broker load one.
+    /// Their type is STRING because `ConfigDef` would look for a CLASS outside `plugin.path`.
+    static final List<Setting> PER_MECHANISM_ONLY =
+            List.of(
+                    unset(
+                            "sasl.server.callback.handler.class",
+                            ConfigDef.Type.STRING,
+                            "The AuthenticateCallbackHandler plug-in that verifies credentials."),
+                    unset(
+                            "sasl.login.class",
+                            ConfigDef.Type.STRING,
+                            "The Login plug-in for GSSAPI or a custom mechanism."),
+                    unset(
+                            "sasl.login.callback.handler.class",
+                            ConfigDef.Type.STRING,
+                            "The callback handler of the login for GSSAPI or a custom mechanism."));
 
     private SaslSettings() {}
 }

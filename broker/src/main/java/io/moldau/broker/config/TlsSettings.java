@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import static io.moldau.broker.config.Setting.ofBoolean;
 import static io.moldau.broker.config.Setting.ofType;
 import static io.moldau.broker.config.Setting.unset;
 
@@ -37,8 +38,8 @@ final class TlsSettings {
                     unset(
                                     "ssl.keystore.key",
                                     ConfigDef.Type.PASSWORD,
-                                    "The private key itself instead of a file, as PEM in PKCS#8;"
-                                            + " ssl.keystore.type=PEM.")
+                                    "The private key itself instead of a file, as PEM in PKCS#8,"
+                                            + " PKCS#1 or SEC1; ssl.keystore.type=PEM.")
                             .perBroker(),
                     unset(
                                     "ssl.keystore.certificate.chain",
@@ -122,7 +123,28 @@ final class TlsSettings {
                                     "ssl.secure.random.implementation",
                                     ConfigDef.Type.STRING,
                                     "The source of random numbers, if not Java's own.")
-                            .perBroker());
+                            .perBroker(),
+                    ofBoolean(
+                            "ssl.allow.dn.changes",
+                            false,
+                            "Whether a dynamic change may install a certificate with another"
+                                    + " distinguished name. A replaced file may, unless this is"
+                                    + " explicitly false."),
+                    ofBoolean(
+                            "ssl.allow.san.changes",
+                            false,
+                            "Whether a dynamic change may install a certificate that lacks one of the"
+                                    + " current subject alternative names. A replaced file may, unless"
+                                    + " this is explicitly false."),
+                    unset(
+                            "ssl.engine.factory.class",
+                            ConfigDef.Type.STRING,
+                            "The SslEngineFactory plug-in that creates the TLS engines of listeners."),
+                    unset(
+                            "security.providers",
+                            ConfigDef.Type.STRING,
+                            "SecurityProviderCreator plug-ins, separated by commas. Their providers"
+                                    + " are installed ahead of Java's."));
 
     private TlsSettings() {}
 }

@@ -41,7 +41,7 @@ final class Permissions {
     private static Question question(
             RequestContext client, AclOperation operation, Resource resource) {
         return new Question(
-                client.principal().toString(),
+                client.principal().getPrincipalType() + ":" + client.principal().getName(),
                 client.connection().clientAddress().getAddress().getHostAddress(),
                 operation,
                 resource);

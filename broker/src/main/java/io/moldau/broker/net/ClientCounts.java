@@ -35,7 +35,7 @@ final class ClientCounts {
                 connection.clientAddress().getAddress().getHostAddress()
                         + ":"
                         + connection.clientAddress().getPort(),
-                connection.principal().toString(),
+                connection.principal().getPrincipalType() + ":" + connection.principal().getName(),
                 clientId,
                 connection.clientSoftwareName(),
                 connection.clientSoftwareVersion(),

@@ -13,12 +13,17 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -50,6 +55,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private ClientQuotas quotas = ClientQuotas.none();
     private volatile ConnectionInfo connection;
     private final ClientCounts counts = new ClientCounts();
+    private ChannelHandlerContext ownContext;
     private ConnectionEnd end;
     private AnswerWriter answers;
     private RequestFlow requests;
@@ -99,9 +105,37 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         return Optional.ofNullable(connection).map(known -> counts.of(id, known));
     }
 
-    /// The client's certificate, if it has one, is known.
+    /// The TLS handshake is complete.
     void onCertificates(SSLSession session) {
-        connection.prove(security.principal(session, connection.clientAddress().getAddress()));
+        connection
+                .login()
+                .ifPresentOrElse(
+                        login -> login.onHandshake(session),
+                        () -> awaitPrincipal(security.principal(session, clientAddress())));
+    }
+
+    private InetAddress clientAddress() {
+        return connection.clientAddress().getAddress();
+    }
+
+    /// No request is read before the principal is known, and none at all if that fails.
+    private void awaitPrincipal(CompletableFuture<KafkaPrincipal> principal) {
+        if (principal.state() == Future.State.SUCCESS) {
+            connection.prove(principal.resultNow());
+            return;
+        }
+        frames.pause(ReadGate.NO_PRINCIPAL);
+        var _ = principal.whenCompleteAsync(this::onPrincipal, connection.eventLoop());
+    }
+
+    private void onPrincipal(KafkaPrincipal principal, @Nullable Throwable failure) {
+        if (failure == null) {
+            connection.prove(principal);
+            frames.goOn(ReadGate.NO_PRINCIPAL, ownContext);
+        } else {
+            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            end.refuse("no principal could be built: " + cause);
+        }
     }
 
     /// The client has proved who it is.
@@ -119,13 +153,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     public void handlerAdded(ChannelHandlerContext context) {
         var channel = context.channel();
         var client = address(channel.remoteAddress());
+        var local = address(channel.localAddress());
+        ownContext = context;
         connection =
                 new ConnectionInfo(
                         listener(),
                         channel,
                         client,
-                        address(channel.localAddress()),
-                        security.login(client.getAddress(), this::onKnown),
+                        local,
+                        security.login(client.getAddress(), local.getAddress(), this::onKnown),
                         () -> end.noMoreInput());
         end =
                 new ConnectionEnd(
@@ -143,6 +179,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
                         quotas,
                         counts,
                         times);
+        if (security.protocol() == SecurityProtocol.PLAINTEXT) {
+            awaitPrincipal(security.principal(clientAddress()));
+        }
     }
 
     /// A channel without internet addresses is a test's.

@@ -3,7 +3,6 @@ package io.moldau.broker.net;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.security.ListenerSecurity;
-import io.moldau.broker.security.ListenerTls;
 import io.moldau.broker.traffic.RequestTimes;
 import io.moldau.env.SystemError;
 import io.netty.bootstrap.ServerBootstrap;
@@ -68,7 +67,11 @@ public final class Endpoint implements AutoCloseable {
     private final ClientQuotas quotas;
     private final RequestTimes times = new RequestTimes();
     private final boolean epoll;
+    private final IoHandlerFactory io;
     private final MultiThreadIoEventLoopGroup loops;
+
+    /// The event loops of the listeners that set their own `num.network.threads`.
+    private final List<MultiThreadIoEventLoopGroup> listenerLoops = new ArrayList<>();
 
     /// Accepts, and does nothing else: who comes must not wait in the backlog, which is short, for
     /// what the loops do for others.
@@ -91,7 +94,7 @@ public final class Endpoint implements AutoCloseable {
         this.decoder = new RequestDecoder(router);
         this.budget = new MemoryBudget(config.queuedRequestBytesMax());
         this.admission = new Admission(config);
-        IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        this.io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.loops =
                 new MultiThreadIoEventLoopGroup(
                         config.networkThreads(), new DefaultThreadFactory("net", true), io);
@@ -138,7 +141,7 @@ public final class Endpoint implements AutoCloseable {
     private void listen(ListenerConfig listener) {
         var bootstrap =
                 new ServerBootstrap()
-                        .group(acceptor, loops)
+                        .group(acceptor, loopsOf(listener))
                         .channel(serverChannel())
                         .option(ChannelOption.SO_BACKLOG, config.backlog())
                         .option(ChannelOption.SO_REUSEADDR, true)
@@ -170,6 +173,15 @@ public final class Endpoint implements AutoCloseable {
         servers.add(bound.channel());
         int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
         listeners.add(new BoundListener(listener.name(), listener.host(), port));
+    }
+
+    private MultiThreadIoEventLoopGroup loopsOf(ListenerConfig listener) {
+        if (listener.networkThreads() == 0) {
+            return loops;
+        }
+        var threads = new DefaultThreadFactory("net-" + listener.name(), true);
+        listenerLoops.add(new MultiThreadIoEventLoopGroup(listener.networkThreads(), threads, io));
+        return listenerLoops.getLast();
     }
 
     private static BindFailedException bindFailed(
@@ -215,20 +227,10 @@ public final class Endpoint implements AutoCloseable {
                 connections.put(channel, handler);
                 channel.attr(Admission.SERVED).set(handler.finished());
                 handler.finished().thenRun(() -> connections.remove(channel));
-                security.tls().ifPresent(tls -> encrypt(channel, tls, handler));
                 channel.pipeline().addLast(handler);
+                security.tls().ifPresent(tls -> TlsSetup.begin(channel, tls, handler, handshakes));
             }
         };
-    }
-
-    /// What clients say in the clear from here on is what comes out of, and goes into, TLS.
-    private void encrypt(Channel channel, ListenerTls tls, ConnectionHandler handler) {
-        var engine = tls.engine((InetSocketAddress) channel.remoteAddress());
-        var encryption = new TlsHandler(engine, handshakes);
-        channel.pipeline()
-                .addLast(encryption)
-                .addLast(new TlsEvents(handler.listener(), encryption, handler::onCertificates))
-                .addLast(new PayloadStreamer());
     }
 
     static int sizeBytes(Object message) {
@@ -309,6 +311,9 @@ public final class Endpoint implements AutoCloseable {
         connections.keySet().forEach(channel -> channel.close().awaitUninterruptibly());
         acceptor.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
         loops.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        for (var own : listenerLoops) {
+            own.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        }
         handshakes.shutdown();
     }
 }

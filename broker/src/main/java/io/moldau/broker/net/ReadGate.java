@@ -20,6 +20,9 @@ final class ReadGate {
     /// The client has used more than its quotas allow, and pauses.
     static final int OVER_QUOTA = 8;
 
+    /// A plug-in is building the principal of the connection.
+    static final int NO_PRINCIPAL = 16;
+
     private final ChannelConfig config;
     private int reasons;
     private boolean stopped;

@@ -30,7 +30,7 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
     private final SslHandler tls;
     private final Consumer<SSLSession> onAgreed;
 
-    /// @param onAgreed told once, before anything that the client says; may throw to turn it away
+    /// @param onAgreed told once, before anything that the client says
     TlsEvents(String listener, SslHandler tls, Consumer<SSLSession> onAgreed) {
         this.listener = listener;
         this.tls = tls;
@@ -40,7 +40,8 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         switch (event) {
-            case SslHandshakeCompletionEvent handshake when handshake.isSuccess() -> agreed(ctx);
+            case SslHandshakeCompletionEvent handshake when handshake.isSuccess() ->
+                    onAgreed.accept(tls.engine().getSession());
             case SslHandshakeCompletionEvent handshake -> failed(ctx, handshake.cause());
             case SslCloseCompletionEvent close when close.isSuccess() ->
                     ctx.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
@@ -48,14 +49,6 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
             case ChannelInputShutdownEvent _ when !tls.handshakeFuture().isDone() ->
                     ctx.pipeline().firstContext().close();
             default -> ctx.fireUserEventTriggered(event);
-        }
-    }
-
-    private void agreed(ChannelHandlerContext ctx) {
-        try {
-            onAgreed.accept(tls.engine().getSession());
-        } catch (RuntimeException nobody) {
-            failed(ctx, nobody);
         }
     }
 

@@ -70,7 +70,7 @@ public final class CertificateWatch implements AutoCloseable {
         return Stream.concat(
                         listeners.stream()
                                 .flatMap(listener -> listener.tls().stream())
-                                .map(ListenerTls::term),
+                                .flatMap(tls -> tls.term().stream()),
                         betweenNodes.stream().map(NodesCertificate::term))
                 .toList();
     }

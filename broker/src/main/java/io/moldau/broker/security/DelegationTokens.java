@@ -16,6 +16,8 @@ import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.jspecify.annotations.Nullable;
 
 /// Delegation tokens: logins with SCRAM whose name is a token's id and whose password is its key.
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Source: KIP-48.
 public final class DelegationTokens {
     private static final String HMAC = "HmacSHA512";
+    private static final int ITERATIONS = 4096;
 
     private final Optional<SecretKeySpec> secret;
     private final Supplier<ClusterImage> image;
@@ -85,13 +88,19 @@ public final class DelegationTokens {
         return new Login(token, credential(mechanism, token));
     }
 
+    private static ScramCredential salt(String mechanism, String password) {
+        try {
+            return new ScramFormatter(ScramMechanism.forMechanismName(mechanism))
+                    .generateCredential(password, ITERATIONS);
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("Java has every algorithm of SCRAM", impossible);
+        }
+    }
+
     private ScramCredential credential(String mechanism, TokenImage token) {
         return salted.computeIfAbsent(token, _ -> new ConcurrentHashMap<>())
                 .computeIfAbsent(
                         mechanism,
-                        _ ->
-                                JaasUsers.salted(
-                                        mechanism,
-                                        Base64.getEncoder().encodeToString(key(token.id()))));
+                        _ -> salt(mechanism, Base64.getEncoder().encodeToString(key(token.id()))));
     }
 }

@@ -4,20 +4,17 @@ import io.moldau.broker.config.InvalidSettingException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.kerberos.KerberosPrincipal;
 import javax.security.auth.login.AppConfigurationEntry;
-import javax.security.auth.login.Configuration;
-import javax.security.auth.login.LoginContext;
-import javax.security.auth.login.LoginException;
 import javax.security.sasl.AuthorizeCallback;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,43 +29,37 @@ final class Kerberos {
     static final String MECHANISM = "GSSAPI";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Kerberos.class);
-    private static final String SERVICE = "sasl.kerberos.service.name";
-    private static final String MODULE = "com.sun.security.auth.module.Krb5LoginModule";
-    private static final String KAFKAS_MODULES = "org.apache.kafka.";
+    static final String SERVICE = "sasl.kerberos.service.name";
+    static final String MODULE = "com.sun.security.auth.module.Krb5LoginModule";
 
     private Kerberos() {}
 
-    /// What JAAS says of this node's own principal. A file's only section may be about other
-    /// mechanisms.
-    static List<AppConfigurationEntry> entries(String listener, Map<String, Object> settings) {
-        return JaasUsers.entries(listener, MECHANISM, settings).stream()
-                .filter(entry -> !entry.getLoginModuleName().startsWith(KAFKAS_MODULES))
-                .toList();
+    /// Whether JAAS has an entry for this node's principal. A file may be about other mechanisms.
+    static boolean isConfigured(MechanismConfig config) {
+        return !JaasEntries.withoutKafkaModules(config.jaas()).isEmpty();
     }
 
-    /// The server's side of logins.
-    ///
-    /// @throws InvalidSettingException no ticket could be opened
-    static Supplier<SaslServer> servers(
-            String listener, List<AppConfigurationEntry> entries, Map<String, Object> settings) {
-        var service = (String) settings.getOrDefault(SERVICE, "kafka");
+    /// The entries with which the node logs in to accept tickets.
+    static List<AppConfigurationEntry> acceptorEntries(List<AppConfigurationEntry> entries) {
+        return JaasEntries.withoutKafkaModules(entries).stream().map(Kerberos::accepting).toList();
+    }
+
+    /// @param node the subject of the login with [#acceptorEntries]
+    /// @throws InvalidSettingException if the node has no key
+    static ServerMechanism.Servers servers(
+            MechanismConfig config, Subject node, CallbackHandler handler) {
+        var listener = config.listener().name();
+        var service = (String) config.configs().getOrDefault(SERVICE, "kafka");
+        tellOtherService(listener, node, service);
         try {
-            var node = login(entries);
-            tellOtherService(listener, node, service);
             // Only this looks for the key.
-            server(service, node).dispose();
-            return () -> {
-                try {
-                    return server(service, node);
-                } catch (SaslException keyIsGone) {
-                    throw new IllegalStateException("no key for tickets", keyIsGone);
-                }
-            };
-        } catch (LoginException | SaslException unfit) {
+            server(service, node, handler).dispose();
+        } catch (SaslException | CompletionException unfit) {
             throw new InvalidSettingException(
                     "Listener %s cannot offer GSSAPI: %s; see its gssapi.sasl.jaas.config."
                             .formatted(listener, Reason.atTheRootOf(unfit).getMessage()));
         }
+        return _ -> server(service, node, handler);
     }
 
     /// Clients would ask the centre for a ticket that this node cannot open, or that nobody has.
@@ -82,21 +73,6 @@ final class Kerberos {
                         .log("clients that ask for this service do not find this node");
             }
         }
-    }
-
-    private static Subject login(List<AppConfigurationEntry> entries) throws LoginException {
-        var accepting =
-                entries.stream().map(Kerberos::accepting).toArray(AppConfigurationEntry[]::new);
-        var configuration =
-                new Configuration() {
-                    @Override
-                    public AppConfigurationEntry[] getAppConfigurationEntry(String name) {
-                        return accepting;
-                    }
-                };
-        var login = new LoginContext("KafkaServer", new Subject(), null, configuration);
-        login.login();
-        return login.getSubject();
     }
 
     /// Kafka's brokers log in to each other with the same lines, and need tickets for that.
@@ -113,13 +89,12 @@ final class Kerberos {
     }
 
     /// Bound to no host's name: what counts is whose key the node has, and no name is looked up.
-    private static SaslServer server(String service, Subject node) throws SaslException {
+    private static SaslServer server(String service, Subject node, CallbackHandler handler)
+            throws SaslException {
         var server =
                 Subject.callAs(
                         node,
-                        () ->
-                                Sasl.createSaslServer(
-                                        MECHANISM, service, null, Map.of(), Kerberos::authorize));
+                        () -> Sasl.createSaslServer(MECHANISM, service, null, Map.of(), handler));
         if (server == null) {
             throw new SaslException("this Java has no GSSAPI");
         }
@@ -127,7 +102,7 @@ final class Kerberos {
     }
 
     /// Nobody acts for somebody else: who has the ticket is who comes in.
-    private static void authorize(Callback[] callbacks) {
+    static void authorize(Callback[] callbacks) {
         for (var callback : callbacks) {
             if (callback instanceof AuthorizeCallback asked) {
                 asked.setAuthorized(true);
@@ -136,14 +111,10 @@ final class Kerberos {
         }
     }
 
-    /// How a user's name is made of a principal; null where the listener has no GSSAPI.
+    /// How a user's name is made of a principal.
     ///
     /// @throws InvalidSettingException the rules cannot be read
-    static @Nullable KerberosShortNamer names(
-            SaslMechanisms offered, Map<String, Object> settings) {
-        if (!offered.offers(MECHANISM)) {
-            return null;
-        }
+    static KerberosShortNamer names(Map<String, Object> settings) {
         var rules = settings.get("sasl.kerberos.principal.to.local.rules");
         try {
             return KerberosShortNamer.fromUnparsedRules(

@@ -1,12 +1,22 @@
 package io.moldau.broker.security;
 
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/// SASL on one listener: who may log in, by what, and for how long.
+/// SASL on one listener: its mechanisms, its principals and its limits.
 ///
 /// @param settings by Kafka's names, typed as Kafka types them
-record ListenerSasl(SaslMechanisms mechanisms, Map<String, Object> settings) {
+record ListenerSasl(
+        List<ServerMechanism> mechanisms, Principals principals, Map<String, Object> settings) {
+    List<String> names() {
+        return mechanisms.stream().map(ServerMechanism::name).toList();
+    }
+
+    Optional<ServerMechanism> mechanism(String name) {
+        return mechanisms.stream().filter(offered -> offered.name().equals(name)).findFirst();
+    }
+
     int refusalDelayMs() {
         return (Integer) settings.get("connection.failed.authentication.delay.ms");
     }
@@ -15,9 +25,9 @@ record ListenerSasl(SaslMechanisms mechanisms, Map<String, Object> settings) {
         return (Integer) settings.get("sasl.server.max.receive.size");
     }
 
-    /// @return 0 for ever
+    /// @return 0 if sessions do not expire
     long reauthMs(String mechanism) {
-        var own = settings.get(mechanism.toLowerCase(Locale.ROOT) + ".connections.max.reauth.ms");
+        var own = settings.get(ListenerContext.prefix(mechanism) + "connections.max.reauth.ms");
         return (Long) (own == null ? settings.get("connections.max.reauth.ms") : own);
     }
 }

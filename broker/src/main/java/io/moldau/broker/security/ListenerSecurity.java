@@ -5,28 +5,30 @@ import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.ListenerSpec;
 import io.moldau.env.Clock;
 import java.net.InetAddress;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
-import javax.security.sasl.SaslServer;
-import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
 import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
-import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
-import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// What one listener asks of its clients before it serves them.
+/// How one listener encrypts and authenticates its connections, under one configuration.
 public final class ListenerSecurity {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ListenerSecurity.class);
+
     private final String listener;
     private final SecurityProtocol protocol;
     private final Optional<ListenerTls> tls;
     private final Optional<ListenerSasl> sasl;
-    private final Function<AuthenticationContext, KafkaPrincipal> principals;
+    private final Principals principals;
     private final Clock clock;
     private Supplier<ListenerSecurity> latest = () -> this;
 
@@ -35,7 +37,7 @@ public final class ListenerSecurity {
             SecurityProtocol protocol,
             Optional<ListenerTls> tls,
             Optional<ListenerSasl> sasl,
-            Function<AuthenticationContext, KafkaPrincipal> principals,
+            Principals principals,
             Clock clock) {
         this.listener = listener;
         this.protocol = protocol;
@@ -45,59 +47,129 @@ public final class ListenerSecurity {
         this.clock = clock;
     }
 
-    /// Nothing: everybody is served, and is nobody in particular.
+    /// No encryption and no authentication: every client is `User:ANONYMOUS`.
     public static ListenerSecurity none(String listener) {
         return new ListenerSecurity(
                 listener,
                 SecurityProtocol.PLAINTEXT,
                 Optional.empty(),
                 Optional.empty(),
-                _ -> KafkaPrincipal.ANONYMOUS,
+                Principals.DEFAULT,
                 Clock.system());
     }
 
-    /// @param users those of SCRAM that the cluster keeps
-    /// @throws InvalidSettingException nobody could come in, with one sentence that says why
+    /// @param users the cluster's SCRAM users
+    /// @throws InvalidSettingException if the listener cannot serve clients with `config`
     public static ListenerSecurity of(
             ListenerSpec spec,
             BrokerConfig config,
             ScramUsers users,
             DelegationTokens tokens,
             Clock clock) {
+        return of(spec, config, users, tokens, clock, none(spec.name()));
+    }
+
+    /// @param current its plug-ins are shared where their settings are unchanged
+    static ListenerSecurity of(
+            ListenerSpec spec,
+            BrokerConfig config,
+            ScramUsers users,
+            DelegationTokens tokens,
+            Clock clock,
+            ListenerSecurity current) {
+        var context = new ListenerContext(spec, config);
         var protocol = spec.securityProtocol();
-        if (protocol == SecurityProtocol.PLAINTEXT) {
-            return none(spec.name());
-        }
-        var settings = config.securityOf(spec);
-        boolean encrypts = protocol != SecurityProtocol.SASL_PLAINTEXT;
-        var mechanisms =
-                protocol == SecurityProtocol.SSL
-                        ? null
-                        : new SaslMechanisms(spec.name(), settings, users, tokens);
-        var kerberosNames = mechanisms == null ? null : Kerberos.names(mechanisms, settings);
-        return new ListenerSecurity(
-                spec.name(),
-                protocol,
-                encrypts
-                        ? Optional.of(new ListenerTls(spec.name(), settings, clock))
-                        : Optional.empty(),
-                Optional.ofNullable(mechanisms).map(offered -> new ListenerSasl(offered, settings)),
-                new DefaultKafkaPrincipalBuilder(kerberosNames, names(settings))::build,
-                clock);
-    }
-
-    private static SslPrincipalMapper names(Map<String, Object> settings) {
-        var rules = (String) settings.get("ssl.principal.mapping.rules");
+        var enabled = mechanisms(context, protocol);
+        var principals = Principals.of(context, hasKerberos(enabled));
+        var mechanisms = new ArrayList<ServerMechanism>();
+        Optional<ListenerTls> tls = Optional.empty();
         try {
-            return SslPrincipalMapper.fromRules(rules);
-        } catch (IllegalArgumentException unreadable) {
-            throw new InvalidSettingException(
-                    "ssl.principal.mapping.rules cannot be %s: %s."
-                            .formatted(rules, unreadable.getMessage()));
+            for (var wanted : enabled) {
+                mechanisms.add(
+                        current.sasl
+                                .flatMap(sasl -> sasl.mechanism(wanted.name()))
+                                .filter(mechanism -> mechanism.matches(wanted))
+                                .orElseGet(() -> new ServerMechanism(wanted, users, tokens)));
+            }
+            if (encrypts(protocol)) {
+                tls =
+                        current.tls
+                                .filter(existing -> existing.matches(context))
+                                .or(() -> Optional.of(new ListenerTls(context, clock)));
+            }
+        } catch (InvalidSettingException invalid) {
+            mechanisms.removeAll(current.mechanisms());
+            mechanisms.forEach(ServerMechanism::close);
+            throw invalid;
+        }
+        var sasl =
+                Optional.of(new ListenerSasl(mechanisms, principals, context.settings()))
+                        .filter(_ -> !enabled.isEmpty());
+        sasl.filter(_ -> !hasKerberos(enabled)).ifPresent(offered -> logNoKerberos(spec, offered));
+        return new ListenerSecurity(spec.name(), protocol, tls, sasl, principals, clock);
+    }
+
+    /// Validates a listener without opening a socket or writing a file. It reads key stores and
+    /// JAAS entries, loads the classes of plug-ins and installs security providers, but configures
+    /// no other plug-in and does not fetch signing keys.
+    ///
+    /// @return the SASL mechanisms that the listener offers; OAUTHBEARER is followed by `(unsigned
+    ///   tokens)` where these are accepted
+    /// @throws InvalidSettingException if the broker would not start
+    public static List<String> validate(ListenerSpec spec, BrokerConfig config) {
+        var context = new ListenerContext(spec, config);
+        var enabled = mechanisms(context, spec.securityProtocol());
+        var _ = Principals.byRules(context, hasKerberos(enabled));
+        if (encrypts(spec.securityProtocol()) && !ListenerTls.hasCustomFactory(context)) {
+            new ListenerTls(context, Clock.system()).close();
+        }
+        return enabled.stream()
+                .map(mechanism ->
+                        mechanism.name().equals(OAuthTokens.MECHANISM)
+                                        && OAuthTokens.acceptsUnsigned(mechanism)
+                                ? mechanism.name() + " (unsigned tokens)"
+                                : mechanism.name())
+                .toList();
+    }
+
+    private static List<MechanismConfig> mechanisms(
+            ListenerContext context, SecurityProtocol protocol) {
+        return protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL
+                ? MechanismConfig.enabled(context)
+                : List.of();
+    }
+
+    private static boolean encrypts(SecurityProtocol protocol) {
+        return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
+    }
+
+    private static boolean hasKerberos(List<MechanismConfig> enabled) {
+        return enabled.stream().anyMatch(mechanism -> mechanism.name().equals(Kerberos.MECHANISM));
+    }
+
+    private static void logNoKerberos(ListenerSpec spec, ListenerSasl sasl) {
+        var named = (List<?>) sasl.settings().get("sasl.enabled.mechanisms");
+        if (named.contains(Kerberos.MECHANISM)) {
+            LOGGER.atInfo()
+                    .addKeyValue("listener", spec.name())
+                    .addKeyValue("offered", sasl.names())
+                    .log("no GSSAPI: gssapi.sasl.jaas.config names no principal of this node");
         }
     }
 
-    /// Has whoever logs in again do so by what holds then.
+    private List<ServerMechanism> mechanisms() {
+        return sasl.map(ListenerSasl::mechanisms).orElse(List.of());
+    }
+
+    /// Closes the plug-ins that `kept` does not share.
+    void closeExcept(ListenerSecurity kept) {
+        mechanisms().stream()
+                .filter(mechanism -> !kept.mechanisms().contains(mechanism))
+                .forEach(ServerMechanism::close);
+        tls.filter(_ -> !tls.equals(kept.tls)).ifPresent(ListenerTls::close);
+    }
+
+    /// Makes re-authentication use the configuration that is current at that time.
     ListenerSecurity replacedBy(Supplier<ListenerSecurity> later) {
         latest = later;
         return this;
@@ -107,44 +179,45 @@ public final class ListenerSecurity {
         return listener;
     }
 
+    public SecurityProtocol protocol() {
+        return protocol;
+    }
+
     public Optional<ListenerTls> tls() {
         return tls;
     }
 
-    /// How large a request may be of somebody who has not proved anything.
+    /// The size limit of a request before authentication.
     ///
-    /// @param served what everybody else may send
+    /// @param served the limit after authentication
     public int requestBytesMax(int served) {
         return sasl.map(asked -> Math.min(served, asked.requestBytesMax())).orElse(served);
     }
 
-    /// The way in of a new client; empty where everybody is served.
+    /// The SASL state of a new connection; empty on a listener without SASL.
     ///
-    /// @param onKnown told each time the client has proved who it is
-    public Optional<SaslLogin> login(InetAddress client, Consumer<KafkaPrincipal> onKnown) {
+    /// @param local the address that the client connected to
+    /// @param onKnown called after each successful authentication
+    public Optional<SaslLogin> login(
+            InetAddress client, InetAddress local, Consumer<KafkaPrincipal> onKnown) {
         return sasl.map(asked ->
                 new SaslLogin(
                         () -> latest.get().sasl.orElse(asked),
-                        server -> principal(server, client),
+                        local,
+                        (server, session) ->
+                                new SaslAuthenticationContext(
+                                        server, protocol, client, listener, session),
                         onKnown,
                         clock));
     }
 
-    /// Whoever comes with a token is its owner, and is remembered as having come so.
-    private KafkaPrincipal principal(SaslServer server, InetAddress client) {
-        var token = server instanceof ScramServer scram ? scram.token() : null;
-        return token == null
-                ? principals.apply(
-                        new SaslAuthenticationContext(server, protocol, client, listener))
-                : new KafkaPrincipal(
-                        token.owner().getPrincipalType(), token.owner().getName(), true);
+    /// The principal of a connection to a PLAINTEXT listener. Never blocks.
+    public CompletableFuture<KafkaPrincipal> principal(InetAddress client) {
+        return principals.buildAsync(new PlaintextAuthenticationContext(client, listener));
     }
 
-    /// Who a client is by the certificate that it has shown, if any; nobody where it has more to
-    /// prove.
-    public KafkaPrincipal principal(SSLSession session, InetAddress client) {
-        return sasl.isPresent()
-                ? KafkaPrincipal.ANONYMOUS
-                : principals.apply(new SslAuthenticationContext(session, client, listener));
+    /// The principal of a connection to an SSL listener, after its handshake. Never blocks.
+    public CompletableFuture<KafkaPrincipal> principal(SSLSession session, InetAddress client) {
+        return principals.buildAsync(new SslAuthenticationContext(session, client, listener));
     }
 }

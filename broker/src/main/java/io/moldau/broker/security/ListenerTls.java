@@ -1,5 +1,7 @@
 package io.moldau.broker.security;
 
+import static io.moldau.broker.security.ListenerContext.ENGINE_FACTORY;
+
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.env.Clock;
 import java.io.IOException;
@@ -7,139 +9,231 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.GeneralSecurityException;
 import java.security.KeyStoreException;
 import java.security.cert.X509Certificate;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// TLS on one listener, with the certificates that its files hold now.
+/// TLS on one listener, with the certificates that its files currently contain.
 ///
-/// Files that change are taken for new connections; where they cannot be, the log says so once and
-/// the certificates from before go on serving.
-public final class ListenerTls {
+/// Changed files are used for new connections. If they are invalid, an error is logged once and the
+/// previous certificates stay in use.
+public final class ListenerTls implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ListenerTls.class);
 
     private static final List<String> FILES =
             List.of("ssl.keystore.location", "ssl.truststore.location");
 
-    private final String listener;
-    private final Map<String, Object> settings;
-    private Map<Path, FileTime> seen;
-    private boolean unfit;
-    private final Clock clock;
-    private volatile DefaultSslEngineFactory engines;
-    private final TermAlarm alarm = new TermAlarm("replace its file");
+    /// @param certificates those of the private keys; empty if a plug-in does not expose them
+    private record Loaded(SslEngineFactory factory, List<X509Certificate> certificates) {}
 
-    /// @param settings by Kafka's names, typed as Kafka types them
-    /// @throws InvalidSettingException no connection could be served with them
-    ListenerTls(String listener, Map<String, Object> settings, Clock clock) {
+    private final ListenerContext listener;
+    private final PluginCalls calls;
+    private final Clock clock;
+    private final TermAlarm alarm = new TermAlarm("replace its file");
+    private Map<Path, FileTime> seen;
+    private boolean invalid;
+    private boolean closed;
+    private volatile Loaded loaded;
+
+    /// @throws InvalidSettingException if no connection could be served with the settings
+    ListenerTls(ListenerContext listener, Clock clock) {
         this.listener = listener;
         this.clock = clock;
-        this.settings = settings;
-        if (Stream.of("ssl.keystore.location", "ssl.keystore.key").noneMatch(this::isSet)) {
+        calls = listener.newCalls();
+        if (!usesPlugins()
+                && Stream.of("ssl.keystore.location", "ssl.keystore.key")
+                        .noneMatch(listener.settings()::containsKey)) {
             throw new InvalidSettingException(
                     "Listener %s speaks TLS and has no certificate: set ssl.keystore.location."
-                            .formatted(listener));
+                            .formatted(listener.name()));
         }
         seen = fileTimes();
+        loaded = load();
+    }
+
+    static boolean hasCustomFactory(ListenerContext listener) {
+        return listener.pluginClass(ENGINE_FACTORY)
+                .filter(type -> type != DefaultSslEngineFactory.class)
+                .isPresent();
+    }
+
+    private boolean usesPlugins() {
+        return hasCustomFactory(listener) || listener.hasSecurityProviders();
+    }
+
+    private Loaded load() {
+        var files = FILES.stream().filter(listener.settings()::containsKey).map(this::describe);
+        var sources = String.join(" and ", files.toList());
+        return calls.configure(
+                "Listener %s cannot speak TLS%s"
+                        .formatted(
+                                listener.name(),
+                                sources.isEmpty() ? "" : ": failed to load " + sources),
+                this::createFactory);
+    }
+
+    private String describe(String setting) {
+        return listener.keyOf(setting) + "=" + listener.settings().get(setting);
+    }
+
+    private Loaded createFactory() throws IOException, GeneralSecurityException {
+        boolean custom = hasCustomFactory(listener);
+        var configs = custom ? listener.configs() : KeyStores.withNormalizedPem(listener.configs());
+        var factory =
+                custom
+                        ? listener.create(ENGINE_FACTORY, SslEngineFactory.class)
+                        : new DefaultSslEngineFactory();
         try {
-            engines = load();
-        } catch (RuntimeException unfit) {
-            throw new InvalidSettingException(
-                    "Listener %s cannot speak TLS: %s.".formatted(listener, reason(unfit)));
-        }
-    }
-
-    private boolean isSet(String name) {
-        return settings.containsKey(name);
-    }
-
-    private DefaultSslEngineFactory load() {
-        var loaded = new DefaultSslEngineFactory();
-        loaded.configure(settings);
-        // Only this reads the lists of protocols and ciphers.
-        var _ = loaded.createServerSslEngine("localhost", 0);
-        return loaded;
-    }
-
-    /// What went wrong in all its steps: the file is in the first, its trouble in the last.
-    private static String reason(Throwable unfit) {
-        var cause = Reason.atTheRootOf(unfit);
-        var last = cause instanceof IOException ? cause.toString() : cause.getMessage();
-        return cause.equals(unfit) ? last : unfit.getMessage() + " (" + last + ")";
-    }
-
-    /// The broker's side of a new connection.
-    public SSLEngine engine(InetSocketAddress client) {
-        return engines.createServerSslEngine(client.getHostString(), client.getPort());
-    }
-
-    /// Takes over files that have changed since the last look. Reads them, so not for event loops.
-    void lookAgain() {
-        takeChanges();
-        alarm.look(term());
-    }
-
-    CertificateTerm term() {
-        return new CertificateTerm(listener, daysLeft());
-    }
-
-    private long daysLeft() {
-        try {
-            var store = engines.keystore();
-            long endMs = Long.MAX_VALUE;
-            for (var alias : Collections.list(store.aliases())) {
-                if (store.isKeyEntry(alias)
-                        && store.getCertificate(alias) instanceof X509Certificate certificate) {
-                    endMs = Math.min(endMs, certificate.getNotAfter().toInstant().toEpochMilli());
-                }
+            factory.configure(configs);
+            // Only this validates the lists of protocols and cipher suites.
+            var _ = factory.createServerSslEngine("localhost", 0);
+            var store = factory.keystore();
+            var certificates =
+                    store == null
+                            ? List.<X509Certificate>of()
+                            : KeyStores.verifiedCertificates(store, configs);
+            if (certificates.isEmpty() && !usesPlugins()) {
+                throw new KeyStoreException("the key store contains no private key");
             }
-            return Math.floorDiv(endMs - clock.wallMs(), TimeUnit.DAYS.toMillis(1));
-        } catch (KeyStoreException unread) {
-            throw new IllegalStateException("a key store that serves can be read", unread);
+            return new Loaded(factory, certificates);
+        } catch (GeneralSecurityException | RuntimeException | Error failure) {
+            Utils.closeQuietly(factory, "SSL engine factory");
+            throw failure;
         }
     }
 
-    private void takeChanges() {
+    /// The server side of a new connection. Never blocks; without plug-ins the result is already
+    /// complete.
+    public CompletableFuture<SSLEngine> engine(InetSocketAddress client) {
+        return usesPlugins()
+                ? calls.call(() -> createEngine(client))
+                : CompletableFuture.completedFuture(createEngine(client));
+    }
+
+    private SSLEngine createEngine(InetSocketAddress client) {
+        return loaded.factory().createServerSslEngine(client.getHostString(), client.getPort());
+    }
+
+    /// The threads for the tasks of a handshake, if these call a plug-in's key or trust manager.
+    public Optional<Executor> handshakeExecutor() {
+        return usesPlugins() ? Optional.of(calls) : Optional.empty();
+    }
+
+    /// Whether this instance can serve `changed` too.
+    boolean matches(ListenerContext changed) {
+        return tlsSettings(listener).equals(tlsSettings(changed));
+    }
+
+    private static Map<String, Object> tlsSettings(ListenerContext listener) {
+        var settings = new HashMap<>(listener.settings());
+        settings.keySet().removeIf(name -> !name.startsWith("ssl."));
+        return settings;
+    }
+
+    /// Why a dynamic change must not replace these certificates with those of `next`.
+    Optional<String> rejectionOf(ListenerTls next) {
+        return CertificateChanges.rejection(
+                        loaded.certificates(), next.loaded.certificates(), this::isTrue)
+                .map(this::cannotChange);
+    }
+
+    private String cannotChange(String reason) {
+        return "Listener %s cannot change its certificate: %s.".formatted(listener.name(), reason);
+    }
+
+    private boolean isTrue(String setting) {
+        return (Boolean) listener.settings().get(setting);
+    }
+
+    /// A file is replaced by the operator and not by a client, so only an explicit `false` applies.
+    private boolean isNotFalse(String setting) {
+        return isTrue(setting)
+                || !listener.options().staticOriginals().containsKey(listener.keyOf(setting));
+    }
+
+    /// Reloads the files if they have changed. Must not run on a network thread.
+    void lookAgain() {
+        reloadIfChanged();
+        term().ifPresent(alarm::look);
+    }
+
+    /// Empty if a plug-in does not expose its certificates.
+    Optional<CertificateTerm> term() {
+        return loaded.certificates().stream()
+                .map(certificate -> certificate.getNotAfter().toInstant().toEpochMilli())
+                .min(Long::compare)
+                .map(endMs -> Math.floorDiv(endMs - clock.wallMs(), TimeUnit.DAYS.toMillis(1)))
+                .map(daysLeft -> new CertificateTerm(listener.name(), daysLeft));
+    }
+
+    private void reloadIfChanged() {
         var now = fileTimes();
         boolean changed = !now.equals(seen);
-        if (!changed && !unfit) {
+        if (!changed && !invalid) {
             return;
         }
         seen = now;
         try {
-            engines = load();
-            unfit = false;
+            release(replaceWith(loadReplacement()));
+            invalid = false;
             LOGGER.atInfo()
-                    .addKeyValue("listener", listener)
+                    .addKeyValue("listener", listener.name())
                     .addKeyValue("files", now.keySet())
                     .log("new certificates serve from now on");
-        } catch (RuntimeException failed) {
-            unfit = true; // What was read while it was written may have the same time when it is
-            // whole.
+        } catch (InvalidSettingException failure) {
+            // A partly written file may have the same modification time once it is complete.
+            invalid = true;
             if (changed) {
                 LOGGER.atError()
-                        .addKeyValue("listener", listener)
-                        .addKeyValue("reason", reason(failed))
+                        .addKeyValue("listener", listener.name())
+                        .addKeyValue("reason", failure.getMessage())
                         .log(
                                 "changed certificates cannot be used, those from before go on serving");
             }
         }
     }
 
-    /// A file that is not there at this moment has no time: it is perhaps being replaced.
+    private Loaded loadReplacement() {
+        var next = load();
+        var rejection =
+                CertificateChanges.rejection(
+                        loaded.certificates(), next.certificates(), this::isNotFalse);
+        if (rejection.isPresent()) {
+            release(next);
+            throw new InvalidSettingException(cannotChange(rejection.get()));
+        }
+        return next;
+    }
+
+    /// @return the one that is not used from now on
+    private synchronized Loaded replaceWith(Loaded next) {
+        if (closed) {
+            return next;
+        }
+        var previous = loaded;
+        loaded = next;
+        return previous;
+    }
+
+    /// A missing file has no entry: it may be in the middle of a replacement.
     private Map<Path, FileTime> fileTimes() {
         Map<Path, FileTime> times = new HashMap<>();
         for (var name : FILES) {
-            if (settings.get(name) instanceof String file) {
+            if (listener.settings().get(name) instanceof String file) {
                 try {
                     var path = Path.of(file);
                     times.put(path, Files.getLastModifiedTime(path));
@@ -149,5 +243,18 @@ public final class ListenerTls {
             }
         }
         return times;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        release(loaded);
+    }
+
+    /// Kafka's own factory holds no resources, and a network thread may still be using it.
+    private void release(Loaded unused) {
+        if (hasCustomFactory(listener)) {
+            calls.close(unused.factory());
+        }
     }
 }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /// What one listener asks of new clients, by the settings that hold at the moment. Who is connected
 /// stays so until it has to log in again.
-public final class LiveSecurity implements Supplier<ListenerSecurity> {
+public final class LiveSecurity implements Supplier<ListenerSecurity>, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LiveSecurity.class);
 
     private final ListenerSpec listener;
@@ -24,6 +24,8 @@ public final class LiveSecurity implements Supplier<ListenerSecurity> {
 
     /// Made to see whether it can be, and perhaps taken next.
     private @Nullable Made tried;
+
+    private boolean closed;
 
     private record Made(Map<String, Object> settings, ListenerSecurity security) {}
 
@@ -51,10 +53,10 @@ public final class LiveSecurity implements Supplier<ListenerSecurity> {
     }
 
     /// Why nobody could come in with these settings; empty if somebody can.
-    public Optional<String> refusal(BrokerConfig config) {
+    public synchronized Optional<String> refusal(BrokerConfig config) {
         try {
-            var _ = made(config);
-            return Optional.empty();
+            var next = made(config).security().tls();
+            return tls().flatMap(current -> next.flatMap(current::rejectionOf));
         } catch (InvalidSettingException unfit) {
             return Optional.of(unfit.getMessage());
         }
@@ -65,10 +67,18 @@ public final class LiveSecurity implements Supplier<ListenerSecurity> {
     ///
     /// @throws InvalidSettingException there are none from before
     public synchronized void take(BrokerConfig config) {
+        if (closed) {
+            return;
+        }
         var before = serving;
         try {
-            serving = made(config);
-            if (before != null && !before.equals(serving)) {
+            var next = made(config);
+            serving = next;
+            if (next.equals(tried)) {
+                tried = null;
+            }
+            if (before != null && !before.equals(next)) {
+                before.security().closeExcept(next.security());
                 LOGGER.atInfo()
                         .addKeyValue("listener", listener.name())
                         .log("changed settings hold for new connections");
@@ -91,8 +101,34 @@ public final class LiveSecurity implements Supplier<ListenerSecurity> {
                 return known;
             }
         }
-        var security = ListenerSecurity.of(listener, config, users, tokens, clock);
+        if (closed) {
+            throw new InvalidSettingException("The broker is shutting down.");
+        }
+        discardTried();
+        var security = ListenerSecurity.of(listener, config, users, tokens, clock, current());
         tried = new Made(settings, security.replacedBy(this));
         return tried;
+    }
+
+    private ListenerSecurity current() {
+        var now = serving;
+        return now == null ? ListenerSecurity.none(listener.name()) : now.security();
+    }
+
+    private void discardTried() {
+        if (tried != null) {
+            tried.security().closeExcept(current());
+            tried = null;
+        }
+    }
+
+    /// Closes the listener's plug-ins.
+    @Override
+    public synchronized void close() {
+        if (!closed) {
+            closed = true;
+            discardTried();
+            current().closeExcept(ListenerSecurity.none(listener.name()));
+        }
     }
 }

@@ -3,18 +3,22 @@ package io.moldau.broker.security;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.moldau.env.Clock;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
 import org.jspecify.annotations.Nullable;
 
 /// One client's way in on a listener with SASL: it chooses a mechanism, proves by it who it is, and
@@ -39,9 +43,7 @@ public final class SaslLogin {
         /// Its tokens are being checked.
         ///
         /// @param bare whether they come without a request around them
-        /// @param before what it had proved earlier on this connection, if anything
-        record Proving(String mechanism, SaslServer server, boolean bare, Optional<Known> before)
-                implements State {
+        record Proving(SaslExchange exchange, boolean bare) implements State {
             @Override
             public boolean admits(ApiKeys key, long nowNanos) {
                 return key == ApiKeys.SASL_AUTHENTICATE;
@@ -86,21 +88,30 @@ public final class SaslLogin {
             "There is no login under way: SaslHandshake begins one.";
 
     private final Supplier<ListenerSasl> listener;
-    private final Function<SaslServer, KafkaPrincipal> principals;
+    private final InetAddress local;
+    private final BiFunction<SaslServer, Optional<SSLSession>, AuthenticationContext> contexts;
     private final Consumer<KafkaPrincipal> onKnown;
     private final Clock clock;
+    private Optional<SSLSession> session = Optional.empty();
     private State state = new State.Stranger();
 
     /// @param listener as it is at the moment: who has to come again may not be let in any more
     SaslLogin(
             Supplier<ListenerSasl> listener,
-            Function<SaslServer, KafkaPrincipal> principals,
+            InetAddress local,
+            BiFunction<SaslServer, Optional<SSLSession>, AuthenticationContext> contexts,
             Consumer<KafkaPrincipal> onKnown,
             Clock clock) {
         this.listener = listener;
-        this.principals = principals;
+        this.local = local;
+        this.contexts = contexts;
         this.onKnown = onKnown;
         this.clock = clock;
+    }
+
+    /// The TLS handshake is complete. A principal builder may use the client's certificate.
+    public void onHandshake(SSLSession established) {
+        session = Optional.of(established);
     }
 
     /// Whether a request of this kind is listened to now.
@@ -114,7 +125,7 @@ public final class SaslLogin {
     }
 
     public List<String> mechanisms() {
-        return listener.get().mechanisms().names();
+        return listener.get().names();
     }
 
     public int refusalDelayMs() {
@@ -129,76 +140,84 @@ public final class SaslLogin {
                         ? Optional.of(known)
                         : Optional.<State.Known>empty();
         boolean same = before.isEmpty() || before.get().mechanism().equals(mechanism);
-        if (!same || !listener.get().mechanisms().offers(mechanism)) {
+        var sasl = listener.get();
+        var offered = sasl.mechanism(mechanism);
+        if (!same || offered.isEmpty()) {
             state = new State.TurnedAway();
             return Errors.UNSUPPORTED_SASL_MECHANISM;
         }
-        var server = listener.get().mechanisms().begin(mechanism);
-        state = new State.Proving(mechanism, server, bare, before);
+        var exchange =
+                new SaslExchange(
+                        offered.get(),
+                        sasl.principals(),
+                        local,
+                        server -> contexts.apply(server, session),
+                        before.map(State.Known::principal));
+        state = new State.Proving(exchange, bare);
         return Errors.NONE;
     }
 
-    /// Checks a token.
-    public Reply prove(byte[] token) {
-        if (!(state instanceof State.Proving proving)) {
+    /// Evaluates a token without blocking. The next request must wait for the result, which
+    /// completes on `eventLoop` and never fails.
+    public CompletableFuture<Reply> prove(byte[] token, Executor eventLoop) {
+        if (!(state instanceof State.Proving(var exchange, _))) {
             state = state instanceof State.Known ? state : new State.TurnedAway();
-            return new Reply.Refused(Errors.ILLEGAL_SASL_STATE, NOT_BEGUN, NOT_BEGUN);
+            return CompletableFuture.completedFuture(
+                    new Reply.Refused(Errors.ILLEGAL_SASL_STATE, NOT_BEGUN, NOT_BEGUN));
         }
-        try {
-            var answer = proving.server().evaluateResponse(token);
-            long sessionMs = proving.server().isComplete() ? known(proving) : 0;
-            return new Reply.Token(answer, sessionMs);
-        } catch (SaslAuthenticationException refused) {
-            return refused(refused.getMessage(), refused.getMessage());
-        } catch (SaslException | RuntimeException refused) {
-            // What it says may tell a stranger which users there are.
-            var message =
-                    "Authentication failed due to invalid credentials with SASL mechanism "
-                            + proving.mechanism();
-            boolean tells =
-                    refused instanceof TokenRefusal
-                            || proving.mechanism().equals(Kerberos.MECHANISM);
-            return refused(
-                    message,
-                    tells ? message + ": " + Reason.atTheRootOf(refused).getMessage() : message);
-        }
+        var evaluated = exchange.evaluate(token);
+        return evaluated.handleAsync(
+                (step, failure) ->
+                        failure == null
+                                ? onStep(exchange.mechanism(), step)
+                                : onFailure(exchange.mechanism(), Reason.unwrap(failure)),
+                evaluated.isDone() ? Runnable::run : eventLoop);
     }
 
-    private Reply refused(String message, String reason) {
-        state = new State.TurnedAway();
-        return new Reply.Refused(Errors.SASL_AUTHENTICATION_FAILED, message, reason);
-    }
-
-    private long known(State.Proving proving) {
-        var principal = principals.apply(proving.server());
-        if (proving.before().isPresent() && !proving.before().get().principal().equals(principal)) {
-            throw new SaslAuthenticationException(
-                    "A connection belongs to one user: %s cannot become %s."
-                            .formatted(proving.before().get().principal(), principal));
+    private Reply onStep(String mechanism, SaslExchange.Step step) {
+        if (step.principal().isEmpty()) {
+            return new Reply.Token(step.challenge(), 0);
         }
-        var sessionMs = sessionMs(proving);
+        var sessionMs = sessionMs(mechanism, step.expiryMs());
         state =
                 new State.Known(
-                        principal,
-                        proving.mechanism(),
+                        step.principal().get(),
+                        mechanism,
                         sessionMs.map(ms -> clock.monotonicNanos() + MILLISECONDS.toNanos(ms)));
-        onKnown.accept(principal);
-        return sessionMs.orElse(0L);
+        onKnown.accept(step.principal().get());
+        return new Reply.Token(step.challenge(), sessionMs.orElse(0L));
     }
 
-    /// The shorter of what the listener allows and what the client's token has left.
-    private Optional<Long> sessionMs(State.Proving proving) {
-        long reauthMs = listener.get().reauthMs(proving.mechanism());
-        var endMs =
-                (Long)
-                        proving.server()
-                                .getNegotiatedProperty(
-                                        SaslInternalConfigs
-                                                .CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY);
-        if (endMs == null) {
+    /// As in Kafka, only a [SaslAuthenticationException] has a message that is meant for the
+    /// client.
+    private Reply onFailure(String mechanism, Throwable failure) {
+        state = new State.TurnedAway();
+        var details = Reason.describe(failure);
+        if (failure instanceof SaslAuthenticationException) {
+            return new Reply.Refused(
+                    Errors.SASL_AUTHENTICATION_FAILED, failure.getMessage(), details);
+        }
+        var message =
+                "Authentication failed due to invalid credentials with SASL mechanism " + mechanism;
+        // The message about a malformed token may quote it, including a password.
+        boolean mayQuoteToken =
+                failure instanceof SaslException
+                        && failure.getCause() == null
+                        && !(failure instanceof TokenRefusal)
+                        && !mechanism.equals(Kerberos.MECHANISM);
+        return new Reply.Refused(
+                Errors.SASL_AUTHENTICATION_FAILED,
+                message,
+                mayQuoteToken ? message : message + ": " + details);
+    }
+
+    /// The shorter of the listener's limit and the remaining lifetime of the client's credential.
+    private Optional<Long> sessionMs(String mechanism, Optional<Long> expiryMs) {
+        long reauthMs = listener.get().reauthMs(mechanism);
+        if (expiryMs.isEmpty()) {
             return reauthMs > 0 ? Optional.of(reauthMs) : Optional.empty();
         }
-        long leftMs = Math.max(0, endMs - clock.wallMs());
+        long leftMs = Math.max(0, expiryMs.get() - clock.wallMs());
         return Optional.of(reauthMs > 0 ? Math.min(reauthMs, leftMs) : leftMs);
     }
 }

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source: RFC 5802 §3 and §5.1.
 final class ScramServer implements SaslServer {
+    /// The negotiated property that is "true" for a client with a delegation token.
+    static final String TOKEN_AUTH = "tokenauth";
+
     private final ScramMechanism mechanism;
     private final ScramFormatter formatter;
     private final ScramUsers users;
@@ -149,6 +152,9 @@ final class ScramServer implements SaslServer {
     @Override
     public @Nullable Object getNegotiatedProperty(String name) {
         var token = token();
+        if (name.equals(TOKEN_AUTH)) {
+            return token == null ? null : "true";
+        }
         return token != null
                         && name.equals(
                                 SaslInternalConfigs

@@ -30,12 +30,4 @@ public interface ScramUsers {
                             known.iterations());
         };
     }
-
-    /// These, and `others` where these know nobody of the name.
-    default ScramUsers or(ScramUsers others) {
-        return (mechanism, name) -> {
-            var found = find(mechanism, name);
-            return found == null ? others.find(mechanism, name) : found;
-        };
-    }
 }

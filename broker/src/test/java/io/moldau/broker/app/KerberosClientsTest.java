@@ -10,12 +10,17 @@ import io.moldau.env.Clock;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.sasl.AuthorizeCallback;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,13 +46,19 @@ class KerberosClientsTest {
         service = "kafka/" + InetAddress.getLoopbackAddress().getCanonicalHostName();
         var keytab = realm.keytab(service);
         var settings = new HashMap<String, String>();
-        settings.put("listeners", "NAMED://127.0.0.1:0,ANY://127.0.0.1:0");
-        settings.put("listener.security.protocol.map", "NAMED:SASL_PLAINTEXT,ANY:SASL_PLAINTEXT");
+        settings.put("listeners", "NAMED://127.0.0.1:0,ANY://127.0.0.1:0,HANDLER://127.0.0.1:0");
+        settings.put(
+                "listener.security.protocol.map",
+                "NAMED:SASL_PLAINTEXT,ANY:SASL_PLAINTEXT,HANDLER:SASL_PLAINTEXT");
         settings.put("sasl.enabled.mechanisms", "GSSAPI");
         settings.put(
                 "listener.name.named.gssapi.sasl.jaas.config",
                 principal(TestRealm.full(service), keytab));
         settings.put("listener.name.any.gssapi.sasl.jaas.config", principal("*", keytab));
+        settings.put("listener.name.handler.gssapi.sasl.jaas.config", principal("*", keytab));
+        settings.put(
+                "listener.name.handler.gssapi.sasl.server.callback.handler.class",
+                OnlyKim.class.getName());
         settings.put(
                 "sasl.kerberos.principal.to.local.rules", "RULE:[2:$1-$2](job-.*),RULE:[1:$1]");
         settings.put(
@@ -113,6 +124,31 @@ class KerberosClientsTest {
     void aNodeWithoutANameOpensWhatItHasAKeyFor() throws Exception {
         try (var admin = client(1, "joe", realm.keytab("joe"))) {
             assertThat(admin.describeCluster().nodes().get()).hasSize(1);
+        }
+    }
+
+    public static final class OnlyKim implements AuthenticateCallbackHandler {
+        @Override
+        public void configure(
+                Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> jaas) {}
+
+        @Override
+        public void handle(Callback[] callbacks) {
+            var callback = (AuthorizeCallback) callbacks[0];
+            callback.setAuthorized(callback.getAuthenticationID().startsWith("kim@"));
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void aCallbackHandlerDecidesWhichTicketsAreAccepted() throws Exception {
+        try (var kim = client(2, "kim", realm.keytab("kim"));
+                var lee = client(2, "lee", realm.keytab("lee"))) {
+            assertThat(kim.describeCluster().nodes().get()).hasSize(1);
+            assertThatThrownBy(() -> lee.describeCluster().nodes().get())
+                    .hasCauseInstanceOf(SaslAuthenticationException.class);
         }
     }
 

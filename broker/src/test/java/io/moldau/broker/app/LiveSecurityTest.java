@@ -151,6 +151,35 @@ class LiveSecurityTest {
     }
 
     @Test
+    void aKeyThatDoesNotMatchItsCertificateIsRejected() throws Exception {
+        var key = Files.readString(folder.resolve("first/node.key"));
+        second.pem("node");
+        var certificate = Files.readString(folder.resolve("second/node.crt"));
+        var mixed = Files.writeString(folder.resolve("mixed.pem"), key + certificate);
+
+        assertThatThrownBy(() -> set(NODE, STORE, mixed.toString()))
+                .hasMessageContaining("the private key does not match the certificate");
+        assertThat(isTrustedBy(first)).isTrue();
+    }
+
+    @Test
+    void aClientCannotNameAClassToLoad() {
+        for (var name :
+                List.of(
+                        "principal.builder.class",
+                        "security.providers",
+                        "listener.name.ssl.ssl.engine.factory.class",
+                        "listener.name.sasl_plaintext.sasl.oauthbearer.jwt.validator.class",
+                        "listener.name.sasl_plaintext.gssapi.sasl.login.class",
+                        "listener.name.sasl_plaintext.plain.sasl.server.callback.handler.class")) {
+            assertThatThrownBy(() -> set(NODE, name, "example.Plugin"))
+                    .hasMessageContaining("cannot be changed while the broker runs");
+        }
+        assertThatThrownBy(() -> set(NODE, USERS, "example.Module required;"))
+                .hasMessageContaining("cannot be changed to the login module example.Module");
+    }
+
+    @Test
     void usersComeAndGo() throws Exception {
         set(NODE, USERS, PLAIN + "user_new=\"new\";");
 

@@ -70,7 +70,7 @@ class SaslClientsTest {
         }
         settings.put(
                 "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
-                SCRAM + " required user_first=\"first-secret\";");
+                SCRAM + " required username=first password=secret user_second=secret;");
         node = BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system());
         try (var admin = Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")))) {
             for (var mechanism :
@@ -186,13 +186,14 @@ class SaslClientsTest {
         }
     }
 
-    @Test
-    void usersOfScramMayStandInTheSettings() throws Exception {
-        var settings =
-                client("SASL_PLAINTEXT", "SCRAM-SHA-256", user(SCRAM, "first", "first-secret"));
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "second"})
+    void aScramJaasEntryDefinesNoUsers(String name) {
+        var settings = client("SASL_PLAINTEXT", "SCRAM-SHA-256", user(SCRAM, name, "secret"));
 
         try (var admin = Admin.create(settings)) {
-            assertThat(admin.describeCluster().nodes().get()).hasSize(1);
+            assertThatThrownBy(() -> admin.describeCluster().nodes().get())
+                    .hasCauseInstanceOf(SaslAuthenticationException.class);
         }
     }
 }

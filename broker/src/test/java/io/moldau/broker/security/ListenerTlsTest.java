@@ -27,7 +27,10 @@ class ListenerTlsTest {
         tls.lookAgain();
 
         // then
-        assertThat(tls.engine(InetSocketAddress.createUnresolved("client", 1)).getUseClientMode())
+        assertThat(
+                        tls.engine(InetSocketAddress.createUnresolved("client", 1))
+                                .join()
+                                .getUseClientMode())
                 .isFalse();
     }
 
@@ -48,14 +51,15 @@ class ListenerTlsTest {
         }
 
         // then
-        assertThat(tls.term().daysLeft()).isEqualTo(8);
+        assertThat(tls.term().orElseThrow().daysLeft()).isEqualTo(8);
     }
 
     @Test
     void itKnowsForHowLongItsCertificateHolds(@TempDir Path folder) throws Exception {
         var tls = tls(new TestAuthority(folder).pem("node"));
 
-        assertThat(tls.term().daysLeft()).isEqualTo(1); // It was made for two, some moments ago.
+        assertThat(tls.term().orElseThrow().daysLeft())
+                .isEqualTo(1); // It was made for two, some moments ago.
     }
 
     private static ListenerTls tls(Path file) {

@@ -24,7 +24,7 @@ class LiveSecurityLoginTest {
 
     private static SaslLogin.Reply prove(SaslLogin login) {
         login.choose("PLAIN", false);
-        return login.prove("\0ann\0secret".getBytes(StandardCharsets.UTF_8));
+        return login.prove("\0ann\0secret".getBytes(StandardCharsets.UTF_8), Runnable::run).join();
     }
 
     @Test
@@ -43,11 +43,21 @@ class LiveSecurityLoginTest {
                         DelegationTokens.none(),
                         Clock.system());
         live.take(config);
-        var login = live.get().login(InetAddress.getLoopbackAddress(), _ -> {}).orElseThrow();
+        var login =
+                live.get()
+                        .login(
+                                InetAddress.getLoopbackAddress(),
+                                InetAddress.getLoopbackAddress(),
+                                _ -> {})
+                        .orElseThrow();
         login.choose("SCRAM-SHA-256", false);
 
         // when
-        var reply = login.prove("n,,n=id,r=abc,tokenauth=true".getBytes(StandardCharsets.UTF_8));
+        var reply =
+                login.prove(
+                                "n,,n=id,r=abc,tokenauth=true".getBytes(StandardCharsets.UTF_8),
+                                Runnable::run)
+                        .join();
 
         // then
         assertThat(reply)
@@ -66,7 +76,13 @@ class LiveSecurityLoginTest {
         var live =
                 new LiveSecurity(listener, (_, _) -> null, DelegationTokens.none(), Clock.system());
         live.take(withUser("ann"));
-        var login = live.get().login(InetAddress.getLoopbackAddress(), _ -> {}).orElseThrow();
+        var login =
+                live.get()
+                        .login(
+                                InetAddress.getLoopbackAddress(),
+                                InetAddress.getLoopbackAddress(),
+                                _ -> {})
+                        .orElseThrow();
         var before = prove(login);
 
         // when

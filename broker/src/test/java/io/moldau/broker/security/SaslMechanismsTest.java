@@ -21,7 +21,7 @@ class SaslMechanismsTest {
         var listener = config.listeners().getFirst();
         return ListenerSecurity.of(
                         listener, config, (_, _) -> null, DelegationTokens.none(), Clock.system())
-                .login(InetAddress.getLoopbackAddress(), _ -> {})
+                .login(InetAddress.getLoopbackAddress(), InetAddress.getLoopbackAddress(), _ -> {})
                 .orElseThrow()
                 .mechanisms();
     }

@@ -73,7 +73,8 @@ public final class TestAuthority {
         return file;
     }
 
-    private void run(String arguments) throws IOException, InterruptedException {
+    /// Runs `openssl` in the authority's directory.
+    void run(String arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("openssl"));
         command.addAll(List.of(arguments.split(" ", -1)));
         var log = directory.resolve("openssl.log");

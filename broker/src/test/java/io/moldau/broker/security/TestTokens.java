@@ -47,23 +47,38 @@ public final class TestTokens {
         return directory.resolve("keys.json");
     }
 
-    /// A Kafka client's settings with a token for `user`.
-    public Map<String, Object> client(String user, String audience) {
+    /// A signed token for `user`.
+    public String token(String user, String audience) {
+        var content = part("{\"alg\":\"RS256\",\"kid\":\"one\"}") + "." + claims(user, audience);
         try {
-            var now = Instant.now().getEpochSecond();
-            var content =
-                    part("{\"alg\":\"RS256\",\"kid\":\"one\"}")
-                            + "."
-                            + part(
-                                    """
-                                    {"iss":"%s","sub":"%s","aud":"%s","scope":"kafka","iat":%s,"exp":%s}
-                                    """
-                                            .formatted(ISSUER, user, audience, now, now + 3600));
             var signature = Signature.getInstance("SHA256withRSA");
             signature.initSign(pair.getPrivate());
             signature.update(content.getBytes(StandardCharsets.US_ASCII));
+            return content + "." + BASE64.encodeToString(signature.sign());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /// A token with `alg` set to `none`.
+    public static String unsigned(String user, String audience) {
+        return part("{\"alg\":\"none\"}") + "." + claims(user, audience) + ".";
+    }
+
+    private static String claims(String user, String audience) {
+        var now = Instant.now().getEpochSecond();
+        return part(
+                """
+                {"iss":"%s","sub":"%s","aud":"%s","scope":"kafka","iat":%s,"exp":%s}
+                """
+                        .formatted(ISSUER, user, audience, now, now + 3600));
+    }
+
+    /// A Kafka client's settings with a token for `user`.
+    public Map<String, Object> client(String user, String audience) {
+        try {
             var file = directory.resolve(user + "-" + audience.replace(' ', '-') + ".jwt");
-            Files.writeString(file, content + "." + BASE64.encodeToString(signature.sign()));
+            Files.writeString(file, token(user, audience));
             allow(file);
             return Map.of(
                     "sasl.login.callback.handler.class",
@@ -72,8 +87,6 @@ public final class TestTokens {
                     file.toUri().toString());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
         }
     }
 

@@ -7,6 +7,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.Sources;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.security.TestRealm;
+import io.moldau.broker.security.TestUsers;
 import io.moldau.chaos.run.Acceptance;
 import io.moldau.env.Clock;
 import java.io.IOException;
@@ -79,20 +80,21 @@ class LoginMatrixIT {
             giveTickets(settings);
         }
         for (var protocol : PROTOCOLS) {
-            for (var mechanism : BY_PASSWORD) {
-                var module = mechanism.equals("PLAIN") ? "plain.Plain" : "scram.Scram";
-                settings.put(
-                        "listener.name.%s.%s.sasl.jaas.config"
-                                .formatted(protocol, mechanism)
-                                .toLowerCase(Locale.ROOT),
-                        "org.apache.kafka.common.security.%sLoginModule required user_shop=secret;"
-                                .formatted(module));
-            }
+            settings.put(
+                    "listener.name.%s.plain.sasl.jaas.config"
+                            .formatted(protocol)
+                            .toLowerCase(Locale.ROOT),
+                    "org.apache.kafka.common.security.plain.PlainLoginModule required user_shop=secret;");
         }
         settings.put("log.dir", folder.resolve("data").toString());
         settings.put("cluster.listen", "127.0.0.1:0");
         settings.put("admin.listen", "none");
-        node = BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system());
+        node =
+                BrokerNode.start(
+                        BrokerConfig.load(Sources.of(settings)),
+                        List.of(TestUsers.scram("shop", "secret")),
+                        Clock.system(),
+                        () -> {});
     }
 
     private static void giveTickets(Map<String, String> settings) throws Exception {

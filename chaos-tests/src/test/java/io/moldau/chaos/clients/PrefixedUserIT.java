@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.Sources;
+import io.moldau.broker.security.TestUsers;
 import io.moldau.chaos.tools.StockTools;
 import io.moldau.chaos.tools.StockTools.Result;
 import io.moldau.env.Clock;
@@ -70,9 +71,6 @@ class PrefixedUserIT {
         settings.put("listeners", "SASL_PLAINTEXT://127.0.0.1:0");
         settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-512");
         settings.put(
-                "listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config",
-                MODULE + " user_admin=\"admins-own\";");
-        settings.put(
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings.put("super.users", "User:admin");
         settings.put("delegation.token.secret.key", "what all keys are made of");
@@ -80,7 +78,12 @@ class PrefixedUserIT {
         settings.put("log.dir", folder.resolve("data").toString());
         settings.put("cluster.listen", "127.0.0.1:0");
         settings.put("admin.listen", "none");
-        node = BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system());
+        node =
+                BrokerNode.start(
+                        BrokerConfig.load(Sources.of(settings)),
+                        List.of(TestUsers.scram("admin", "admins-own")),
+                        Clock.system(),
+                        () -> {});
         address = "127.0.0.1:" + node.listeners().getFirst().port();
         writeLogin("admin", "admins-own");
         writeLogin("edu", "edus-own");

@@ -3,6 +3,7 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.security.TestUsers;
 import io.moldau.chaos.load.DeliveryChecker;
 import io.moldau.chaos.load.Producers;
 import io.moldau.chaos.load.Records;
@@ -48,9 +49,6 @@ class CertificateChangesIT {
                 folder.resolve("node.pem").toString(),
                 "sasl.enabled.mechanisms",
                 "SCRAM-SHA-512",
-                "listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required"
-                        + " user_shop=\"shops-own\";",
                 "connections.max.reauth.ms",
                 "4000");
     }
@@ -62,7 +60,7 @@ class CertificateChangesIT {
         Files.writeString(folder.resolve("node.pem"), authority.issue());
         var login = authority.login("shop", "shops-own");
         var sockets = authority.sockets().getSocketFactory();
-        try (var nodes = new LocalNodes(folder)) {
+        try (var nodes = new LocalNodes(folder, TestUsers.scram("shop", "shops-own"))) {
             nodes.start(LISTENERS, settings());
             var address = nodes.bootstrap("SASL_SSL");
             try (var view = new ClusterView(address, login)) {

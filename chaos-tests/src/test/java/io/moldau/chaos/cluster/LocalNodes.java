@@ -7,6 +7,7 @@ import io.moldau.chaos.proxy.FreePorts;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.env.Clock;
+import io.moldau.metadata.UserImage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,12 +23,15 @@ final class LocalNodes implements AutoCloseable {
     static final int COUNT = 3;
 
     private final Path folder;
+    private final List<UserImage> users;
     private final List<Integer> clusterPorts = freePorts();
     private final Map<String, List<Integer>> ports = new HashMap<>();
     private final BrokerNode[] nodes = new BrokerNode[COUNT];
     private final List<BrokerProcess> released = new ArrayList<>();
 
-    LocalNodes(Path folder) {
+    /// @param users created at the first start
+    LocalNodes(Path folder, UserImage... users) {
+        this.users = List.of(users);
         this.folder = folder;
     }
 
@@ -102,7 +106,10 @@ final class LocalNodes implements AutoCloseable {
         var data = Map.of("log.dir", data(index));
         nodes[index] =
                 BrokerNode.start(
-                        BrokerConfig.load(new Sources(data, Map.of(), settings)), Clock.system());
+                        BrokerConfig.load(new Sources(data, Map.of(), settings)),
+                        users,
+                        Clock.system(),
+                        () -> {});
     }
 
     /// Gives one node after the other new settings.

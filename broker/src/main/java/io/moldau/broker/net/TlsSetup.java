@@ -1,0 +1,74 @@
+package io.moldau.broker.net;
+
+import io.moldau.broker.security.ListenerTls;
+import io.moldau.env.RareLog;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetSocketAddress;
+import java.util.concurrent.Executor;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Puts TLS at the head of a new connection's pipeline, and takes its place until the engine
+/// exists.
+///
+/// The socket is not read during that time, except that Netty drains it when the client shuts down
+/// its output. Those bytes are not decrypted and must not be handled as requests.
+final class TlsSetup extends ChannelInboundHandlerAdapter {
+    private static final Logger LOGGER = LoggerFactory.getLogger(TlsSetup.class);
+    private static final RareLog FAILURES = new RareLog(LOGGER, Level.WARN);
+
+    private final Channel channel;
+    private final ConnectionHandler handler;
+    private final Executor handshakes;
+
+    private TlsSetup(Channel channel, ConnectionHandler handler, Executor handshakes) {
+        this.channel = channel;
+        this.handler = handler;
+        this.handshakes = handshakes;
+    }
+
+    /// Must run on the channel's event loop, before anything is read.
+    ///
+    /// @param handshakes runs the tasks of handshakes that involve no plug-in
+    static void begin(
+            Channel channel, ListenerTls tls, ConnectionHandler handler, Executor handshakes) {
+        var setup = new TlsSetup(channel, handler, tls.handshakeExecutor().orElse(handshakes));
+        channel.pipeline().addFirst(setup);
+        channel.config().setAutoRead(false);
+        var _ =
+                tls.engine((InetSocketAddress) channel.remoteAddress())
+                        .whenCompleteAsync(setup::onEngine, channel.eventLoop());
+    }
+
+    private void onEngine(@Nullable SSLEngine engine, @Nullable Throwable failure) {
+        if (engine == null) {
+            FAILURES.event()
+                    .addKeyValue("client", channel.remoteAddress())
+                    .addKeyValue("listener", handler.listener())
+                    .setCause(failure)
+                    .log("connection closed: the SSL engine factory returned no engine");
+            var _ = channel.close();
+        } else if (channel.isOpen()) {
+            var encryption = new TlsHandler(engine, handshakes);
+            channel.pipeline()
+                    .addFirst(
+                            encryption,
+                            new TlsEvents(handler.listener(), encryption, handler::onCertificates),
+                            new PayloadStreamer())
+                    .remove(this);
+            channel.config().setAutoRead(true);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ReferenceCountUtil.release(message);
+        var _ = context.close();
+    }
+}

@@ -1,0 +1,203 @@
+package io.moldau.broker.security;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.crypto.Cipher;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/// Converts PEM text to what Kafka's key store reads: certificates, and a private key in PKCS#8.
+///
+/// Source: RFC 7468 (PEM), RFC 5208 (PKCS#8), RFC 8017 (PKCS#1), RFC 5915 (SEC1), RFC 1421
+/// (encryption headers).
+final class Pem {
+    static final String ENCRYPTED_KEY = "ENCRYPTED PRIVATE KEY";
+
+    private static final Pattern BLOCK =
+            Pattern.compile("-+BEGIN\\s+([A-Z0-9\\s]+?)-+(.*?)-+END[A-Z0-9\\s]+-+", Pattern.DOTALL);
+    private static final Pattern ENCRYPTION =
+            Pattern.compile("DEK-Info:\\s*([A-Z0-9-]+),(\\p{XDigit}+)");
+    private static final Pattern HEADER = Pattern.compile("[\\w-]+:[ \\t]*\\S+");
+
+    private static final HexFormat HEX = HexFormat.of();
+    private static final int SEQUENCE = 0x30;
+    private static final int OCTET_STRING = 0x04;
+    private static final int EC_PARAMETERS = 0xa0;
+    private static final String VERSION_0 = "020100";
+    private static final String RSA_ENCRYPTION = "06092a864886f70d0101010500";
+    private static final String EC_PUBLIC_KEY = "06072a8648ce3d0201";
+
+    private Pem() {}
+
+    /// Reads a file in UTF-8, or in UTF-16 if it begins with that byte order mark.
+    static String read(Path file) throws IOException {
+        var bytes = Files.readAllBytes(file);
+        boolean utf16 = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[1] & 0xfe) == 0xfe;
+        return new String(bytes, utf16 ? UTF_16 : UTF_8);
+    }
+
+    /// The certificates in `text`, in order.
+    static String certificates(String text) throws GeneralSecurityException {
+        var blocks = blocks(text, "CERTIFICATE");
+        if (blocks.isEmpty()) {
+            throw new GeneralSecurityException("the PEM text contains no certificate");
+        }
+        return blocks.stream()
+                .map(block -> format("CERTIFICATE", content(block)))
+                .collect(Collectors.joining());
+    }
+
+    /// The only private key in `text`, in PKCS#8. An encrypted PKCS#8 key stays encrypted.
+    static String privateKey(String text, @Nullable String password)
+            throws GeneralSecurityException {
+        var blocks = blocks(text, "PRIVATE KEY");
+        if (blocks.size() != 1) {
+            throw new InvalidKeyException(
+                    "the PEM text must contain one private key, and contains " + blocks.size());
+        }
+        var block = blocks.getFirst();
+        var label = label(block);
+        if (password == null && (label.equals(ENCRYPTED_KEY) || block.group().contains("DEK-"))) {
+            throw new InvalidKeyException("the private key is encrypted; set ssl.key.password");
+        }
+        var key = decrypted(block, password);
+        return switch (label) {
+            case "PRIVATE KEY", ENCRYPTED_KEY -> format(label, key);
+            case "RSA PRIVATE KEY" -> pkcs8(HEX.parseHex(RSA_ENCRYPTION), key);
+            case "EC PRIVATE KEY" -> pkcs8(concat(HEX.parseHex(EC_PUBLIC_KEY), curve(key)), key);
+            default ->
+                    throw new InvalidKeyException(
+                            "the format %s is not supported; convert it with openssl pkcs8 -topk8"
+                                    .formatted(label));
+        };
+    }
+
+    private static List<MatchResult> blocks(String text, String labelSuffix) {
+        return BLOCK.matcher(text)
+                .results()
+                .filter(block -> label(block).endsWith(labelSuffix))
+                .toList();
+    }
+
+    private static String label(MatchResult block) {
+        return block.group(1).strip().replaceAll("\\s+", " ");
+    }
+
+    private static byte[] content(MatchResult block) {
+        var base64 = HEADER.matcher(block.group(2)).replaceAll("").replaceAll("\\s", "");
+        return Base64.getDecoder().decode(base64);
+    }
+
+    private static String format(String label, byte[] der) {
+        return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+                .formatted(label, Base64.getMimeEncoder().encodeToString(der), label);
+    }
+
+    /// OpenSSL derives the key from the password and the first eight bytes of the IV with MD5.
+    private static byte[] decrypted(MatchResult block, @Nullable String password)
+            throws GeneralSecurityException {
+        var header = ENCRYPTION.matcher(block.group(2));
+        if (password == null || !header.find()) {
+            return content(block);
+        }
+        int keyBytes =
+                switch (header.group(1)) {
+                    case "AES-128-CBC" -> 16;
+                    case "AES-192-CBC", "DES-EDE3-CBC" -> 24;
+                    case "AES-256-CBC" -> 32;
+                    default ->
+                            throw new InvalidKeyException(
+                                    "the cipher %s is not supported; convert the key with openssl pkcs8 -topk8"
+                                            .formatted(header.group(1)));
+                };
+        var iv = HEX.parseHex(header.group(2));
+        var salted = concat(password.getBytes(UTF_8), Arrays.copyOf(iv, 8));
+        var md5 = MessageDigest.getInstance("MD5");
+        var first = md5.digest(salted);
+        var secret = concat(first, md5.digest(concat(first, salted)));
+        var algorithm = header.group(1).startsWith("AES") ? "AES" : "DESede";
+        var cipher = Cipher.getInstance(algorithm + "/CBC/PKCS5Padding");
+        cipher.init(
+                Cipher.DECRYPT_MODE,
+                new SecretKeySpec(secret, 0, keyBytes, algorithm),
+                new IvParameterSpec(iv));
+        try {
+            return cipher.doFinal(content(block));
+        } catch (GeneralSecurityException wrongPassword) {
+            throw new InvalidKeyException("ssl.key.password does not decrypt the private key");
+        }
+    }
+
+    private static String pkcs8(byte[] algorithm, byte[] key) {
+        var info =
+                concat(HEX.parseHex(VERSION_0), der(SEQUENCE, algorithm), der(OCTET_STRING, key));
+        return format("PRIVATE KEY", der(SEQUENCE, info));
+    }
+
+    /// The curve of a SEC1 key, which is the field with tag [0].
+    private static byte[] curve(byte[] key) throws InvalidKeyException {
+        for (int at = Element.at(key, 0).start(); at < key.length; ) {
+            var element = Element.at(key, at);
+            if (element.tag() == EC_PARAMETERS) {
+                return Arrays.copyOfRange(key, element.start(), element.end());
+            }
+            at = element.end();
+        }
+        throw new InvalidKeyException("the EC private key does not name its curve");
+    }
+
+    /// A DER element, with the bounds of its content.
+    private record Element(int tag, int start, int end) {
+        static Element at(byte[] der, int offset) throws InvalidKeyException {
+            int start = offset + 2;
+            int length = start <= der.length ? der[offset + 1] & 0xff : 0;
+            int lengthBytes = length < 0x80 ? 0 : length - 0x80;
+            if (lengthBytes > 0 && lengthBytes <= 2 && start + lengthBytes <= der.length) {
+                length = 0;
+                for (int i = 0; i < lengthBytes; i++) {
+                    length = (length << 8) | (der[start + i] & 0xff);
+                }
+            }
+            start += lengthBytes;
+            if (lengthBytes > 2 || start + length > der.length) {
+                throw new InvalidKeyException("the EC private key is corrupt");
+            }
+            return new Element(der[offset] & 0xff, start, start + length);
+        }
+    }
+
+    private static byte[] der(int tag, byte[] content) {
+        int length = content.length;
+        byte[] header =
+                length < 0x80
+                        ? new byte[] {(byte) tag, (byte) length}
+                        : length < 0x100
+                                ? new byte[] {(byte) tag, (byte) 0x81, (byte) length}
+                                : new byte[] {
+                                    (byte) tag, (byte) 0x82, (byte) (length >> 8), (byte) length
+                                };
+        return concat(header, content);
+    }
+
+    private static byte[] concat(byte[]... parts) {
+        var all = new ByteArrayOutputStream();
+        Arrays.stream(parts).forEach(all::writeBytes);
+        return all.toByteArray();
+    }
+}

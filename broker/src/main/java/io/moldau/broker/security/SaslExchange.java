@@ -1,0 +1,99 @@
+package io.moldau.broker.security;
+
+import static org.apache.kafka.common.security.authenticator.SaslInternalConfigs.CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY;
+
+import java.net.InetAddress;
+import java.security.NoSuchAlgorithmException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.auth.AuthenticationContext;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/// One SASL authentication, from the first token to the principal.
+///
+/// It contains all calls of plug-ins and changes no state of the connection, so a call that returns
+/// after its time limit has no effect. One token is evaluated at a time.
+final class SaslExchange {
+    /// @param challenge the bytes for the client; null if there are none
+    /// @param principal empty while more tokens are needed
+    /// @param expiryMs when the client's credential expires, in milliseconds since the epoch
+    @SuppressWarnings("ArrayRecordComponent") // Steps are never compared.
+    record Step(
+            byte @Nullable [] challenge,
+            Optional<KafkaPrincipal> principal,
+            Optional<Long> expiryMs) {}
+
+    private final ServerMechanism mechanism;
+    private final Principals principals;
+    private final InetAddress local;
+    private final Function<SaslServer, AuthenticationContext> contexts;
+    private final Optional<KafkaPrincipal> previous;
+    private @Nullable SaslServer server;
+
+    /// @param previous the principal of the connection, if this is a re-authentication
+    SaslExchange(
+            ServerMechanism mechanism,
+            Principals principals,
+            InetAddress local,
+            Function<SaslServer, AuthenticationContext> contexts,
+            Optional<KafkaPrincipal> previous) {
+        this.mechanism = mechanism;
+        this.principals = principals;
+        this.local = local;
+        this.contexts = contexts;
+        this.previous = previous;
+    }
+
+    String mechanism() {
+        return mechanism.name();
+    }
+
+    /// Never blocks. If nothing that may block is involved, the result is already complete.
+    CompletableFuture<Step> evaluate(byte[] token) {
+        var calls = mechanism.calls().or(principals::calls);
+        if (calls.isPresent()) {
+            return calls.get().call(() -> step(token));
+        }
+        try {
+            return CompletableFuture.completedFuture(step(token));
+        } catch (SaslException | NoSuchAlgorithmException | RuntimeException failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    private Step step(byte[] token) throws SaslException, NoSuchAlgorithmException {
+        if (server == null) {
+            server = mechanism.createServer(local);
+        }
+        boolean continues = false;
+        try {
+            var challenge = server.evaluateResponse(token);
+            continues = !server.isComplete();
+            return continues
+                    ? new Step(challenge, Optional.empty(), Optional.empty())
+                    : lastStep(server, challenge);
+        } finally {
+            if (!continues) {
+                server.dispose();
+            }
+        }
+    }
+
+    private Step lastStep(SaslServer completed, byte @Nullable [] challenge) {
+        var principal = principals.build(contexts.apply(completed));
+        if (previous.isPresent() && !previous.get().equals(principal)) {
+            throw new SaslAuthenticationException(
+                    "A connection belongs to one user: %s cannot become %s."
+                            .formatted(previous.get(), principal));
+        }
+        var expiryMs =
+                completed.getNegotiatedProperty(
+                        CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY);
+        return new Step(challenge, Optional.of(principal), Optional.ofNullable((Long) expiryMs));
+    }
+}

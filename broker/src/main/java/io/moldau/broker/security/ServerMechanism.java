@@ -1,0 +1,249 @@
+package io.moldau.broker.security;
+
+import static io.moldau.broker.security.ListenerContext.LOGIN;
+import static io.moldau.broker.security.ListenerContext.LOGIN_HANDLER;
+import static io.moldau.broker.security.ListenerContext.SERVER_HANDLER;
+
+import io.moldau.broker.config.InvalidSettingException;
+import java.net.InetAddress;
+import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import javax.security.auth.Subject;
+import javax.security.auth.callback.CallbackHandler;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
+import javax.security.auth.login.Configuration;
+import javax.security.auth.login.LoginException;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+import javax.security.sasl.SaslServerFactory;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.apache.kafka.common.security.auth.Login;
+import org.apache.kafka.common.security.authenticator.AbstractLogin.DefaultLoginCallbackHandler;
+import org.apache.kafka.common.security.authenticator.DefaultLogin;
+import org.apache.kafka.common.security.authenticator.SaslServerCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
+import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslServer;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
+import org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The server side of one SASL mechanism on one listener, with its callback handler and its login.
+///
+/// Source: KIP-43 (custom mechanisms), KIP-86 (callback handlers).
+final class ServerMechanism implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ServerMechanism.class);
+
+    /// Creates the server of one authentication.
+    @FunctionalInterface
+    interface Servers {
+        /// @param local the address that the client connected to
+        SaslServer create(InetAddress local) throws SaslException, NoSuchAlgorithmException;
+    }
+
+    private final MechanismConfig config;
+    private final PluginCalls calls;
+    private final Deque<AutoCloseable> plugins = new ConcurrentLinkedDeque<>();
+    private final Servers servers;
+    private final boolean mayBlock;
+
+    /// @throws InvalidSettingException if a plug-in or the login fails
+    ServerMechanism(MechanismConfig config, ScramUsers users, DelegationTokens tokens) {
+        this.config = config;
+        calls = config.listener().newCalls();
+        var failed =
+                "Listener %s cannot offer %s".formatted(config.listener().name(), config.name());
+        try {
+            servers = calls.configure(failed, () -> open(users, tokens));
+        } catch (InvalidSettingException invalid) {
+            close();
+            throw invalid;
+        }
+        boolean inMemory =
+                config.name().equals(MechanismConfig.PLAIN)
+                        || ScramMechanism.isScram(config.name());
+        mayBlock = !inMemory || config.handlerClass().isPresent() || mayHaveCustomServer();
+    }
+
+    private Servers open(ScramUsers users, DelegationTokens tokens) throws Exception {
+        var name = config.name();
+        if (name.equals(Kerberos.MECHANISM)) {
+            var subject = login(Kerberos.acceptorEntries(config.jaas()));
+            return Kerberos.servers(config, subject, customHandler().orElse(Kerberos::authorize));
+        }
+        var custom = JaasEntries.custom(config.jaas());
+        // A login module registers the provider of its mechanism, so it comes first.
+        var subject = custom.isEmpty() ? new Subject() : login(custom);
+        var factory = mayHaveCustomServer() ? customFactory() : Optional.<SaslServerFactory>empty();
+        if (factory.isPresent()) {
+            return customServers(factory.get(), subject);
+        }
+        if (ScramMechanism.isScram(name)) {
+            return scram(ScramMechanism.forMechanismName(name), users, tokens);
+        }
+        if (!config.isBuiltIn()) {
+            throw new InvalidSettingException(
+                    "sasl.enabled.mechanisms cannot hold %s: neither the login module in %s nor security.providers provides a server for it."
+                            .formatted(name, config.key(JaasEntries.SETTING)));
+        }
+        var handler = handler();
+        return name.equals(MechanismConfig.PLAIN)
+                ? _ -> new PlainSaslServer(handler)
+                : _ -> new OAuthBearerSaslServer(handler);
+    }
+
+    private Servers scram(ScramMechanism mechanism, ScramUsers users, DelegationTokens tokens) {
+        if (config.handlerClass().isPresent()) {
+            var handler = handler();
+            var configs = config.configs();
+            return _ -> new ScramSaslServer(mechanism, configs, handler);
+        }
+        boolean listsUsers =
+                config.jaas().stream()
+                        .filter(entry ->
+                                entry.getLoginModuleName().equals(ScramLoginModule.class.getName()))
+                        .flatMap(entry -> entry.getOptions().keySet().stream())
+                        .anyMatch(option -> option.startsWith("user_"));
+        if (listsUsers) {
+            LOGGER.atWarn()
+                    .addKeyValue("listener", config.listener().name())
+                    .addKeyValue("mechanism", config.name())
+                    .log(
+                            "the user_NAME options of a SCRAM login module define no users: create them with --add-scram or moldau users add");
+        }
+        return _ -> new ScramServer(mechanism, users, tokens);
+    }
+
+    private boolean mayHaveCustomServer() {
+        return !config.isBuiltIn()
+                || !JaasEntries.custom(config.jaas()).isEmpty()
+                || config.listener().hasSecurityProviders();
+    }
+
+    /// The factory that Kafka would use for the mechanism, unless that is Kafka's own.
+    private Optional<SaslServerFactory> customFactory() {
+        var configs = config.configs();
+        return Collections.list(Sasl.getSaslServerFactories()).stream()
+                .filter(factory ->
+                        !factory.getClass().getName().startsWith("org.apache.kafka.common."))
+                .filter(factory ->
+                        List.of(factory.getMechanismNames(configs)).contains(config.name()))
+                .findFirst();
+    }
+
+    private Servers customServers(SaslServerFactory factory, Subject subject) {
+        var handler = handler();
+        var configs = config.configs();
+        return local ->
+                Subject.callAs(
+                        subject,
+                        () ->
+                                factory.createSaslServer(
+                                        config.name(),
+                                        "kafka",
+                                        local.getHostName(),
+                                        configs,
+                                        handler));
+    }
+
+    private CallbackHandler handler() {
+        return switch (config.name()) {
+            case OAuthTokens.MECHANISM ->
+                    configured(OAuthTokens.guard(config, OAuthTokens.createHandler(config)));
+            case MechanismConfig.PLAIN ->
+                    customHandler().orElseGet(() -> configured(new PlainServerCallbackHandler()));
+            default -> customHandler().orElseGet(() -> configured(new SaslServerCallbackHandler()));
+        };
+    }
+
+    private Optional<CallbackHandler> customHandler() {
+        return config.handlerClass()
+                .map(_ -> configured(create(SERVER_HANDLER, AuthenticateCallbackHandler.class)));
+    }
+
+    private <T> T create(String setting, Class<T> type) {
+        return config.listener().create(config.prefixed(setting), type);
+    }
+
+    private boolean isSet(String setting) {
+        return config.listener().pluginClass(config.prefixed(setting)).isPresent();
+    }
+
+    private AuthenticateCallbackHandler configured(AuthenticateCallbackHandler handler) {
+        plugins.push(handler::close);
+        handler.configure(config.configs(), config.name(), entriesForHandlers());
+        return handler;
+    }
+
+    /// Kafka does not start without a JAAS entry, so handlers rely on there being one.
+    private List<AppConfigurationEntry> entriesForHandlers() {
+        if (!config.jaas().isEmpty()) {
+            return config.jaas();
+        }
+        var module =
+                switch (config.name()) {
+                    case MechanismConfig.PLAIN -> PlainLoginModule.class;
+                    case OAuthTokens.MECHANISM -> OAuthBearerLoginModule.class;
+                    default -> ScramLoginModule.class;
+                };
+        return List.of(
+                new AppConfigurationEntry(
+                        module.getName(), LoginModuleControlFlag.REQUIRED, Map.of()));
+    }
+
+    private Subject login(List<AppConfigurationEntry> entries) throws LoginException {
+        var handler =
+                configured(
+                        isSet(LOGIN_HANDLER)
+                                ? create(LOGIN_HANDLER, AuthenticateCallbackHandler.class)
+                                : new DefaultLoginCallbackHandler());
+        var login = isSet(LOGIN) ? create(LOGIN, Login.class) : new DefaultLogin();
+        plugins.push(login::close);
+        var configuration =
+                new Configuration() {
+                    @Override
+                    public AppConfigurationEntry[] getAppConfigurationEntry(String name) {
+                        return entries.toArray(AppConfigurationEntry[]::new);
+                    }
+                };
+        login.configure(config.configs(), "KafkaServer", configuration, handler);
+        login.login();
+        return login.subject();
+    }
+
+    String name() {
+        return config.name();
+    }
+
+    /// Whether this instance can serve `changed` too.
+    boolean matches(MechanismConfig changed) {
+        return config.dynamicValues().equals(changed.dynamicValues());
+    }
+
+    /// The threads on which its servers must be created and called; empty if they never block.
+    Optional<PluginCalls> calls() {
+        return mayBlock ? Optional.of(calls) : Optional.empty();
+    }
+
+    SaslServer createServer(InetAddress local) throws SaslException, NoSuchAlgorithmException {
+        return servers.create(local);
+    }
+
+    @Override
+    public void close() {
+        for (var plugin = plugins.poll(); plugin != null; plugin = plugins.poll()) {
+            calls.close(plugin);
+        }
+    }
+}
