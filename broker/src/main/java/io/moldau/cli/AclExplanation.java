@@ -1,5 +1,6 @@
 package io.moldau.cli;
 
+import io.moldau.broker.access.Denials;
 import io.moldau.broker.access.Question;
 import io.moldau.broker.access.Verdict;
 import org.apache.kafka.common.acl.AclBinding;
@@ -35,6 +36,7 @@ record AclExplanation(Question question, Verdict verdict) {
                     allowsEveryone
                             ? "no rule speaks of it, and allow.everyone.if.no.acl.found=true"
                             : "no rule speaks of it";
+            case Verdict.ByPlugin _, Verdict.PluginFailed _ -> Denials.reason(verdict);
             case Verdict.NothingAllows _ -> "there are rules for it, and none of them allows this";
         };
     }
@@ -62,7 +64,7 @@ record AclExplanation(Question question, Verdict verdict) {
                                             : "",
                                     rule.entry().host().equals("*")
                                             ? ""
-                                            : " --host " + rule.entry().host());
+                                            : " --host " + quoted(rule.entry().host()));
             case Verdict.NoRules _, Verdict.NothingAllows _ ->
                     verdict.isAllowed()
                             ? ""
@@ -73,7 +75,11 @@ record AclExplanation(Question question, Verdict verdict) {
                                             option(
                                                     question.resource().type(),
                                                     question.resource().name()));
-            case Verdict.SuperUser _, Verdict.Allowed _ -> "";
+            case Verdict.SuperUser _,
+                    Verdict.Allowed _,
+                    Verdict.ByPlugin _,
+                    Verdict.PluginFailed _ ->
+                    "";
         };
     }
 

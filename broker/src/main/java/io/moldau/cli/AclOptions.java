@@ -118,10 +118,13 @@ final class AclOptions {
                 required = true,
                 split = ",",
                 description =
-                        "Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, ClusterAction, IdempotentWrite, CreateTokens, DescribeTokens or All; several with commas")
+                        "Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, ClusterAction, IdempotentWrite, CreateTokens, DescribeTokens, TwoPhaseCommit or All; several with commas")
         private List<String> operations;
 
-        @Option(names = "--host", defaultValue = "*", description = "the client's address")
+        @Option(
+                names = "--host",
+                defaultValue = "*",
+                description = "the client's IP address, or a CIDR range such as 10.0.0.0/8")
         private String host;
 
         String principal() {

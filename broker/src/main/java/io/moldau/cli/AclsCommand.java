@@ -1,8 +1,11 @@
 package io.moldau.cli;
 
+import io.moldau.broker.access.AclValidation;
 import io.moldau.broker.access.Authorizer;
+import io.moldau.broker.access.HostPattern;
 import io.moldau.broker.access.Question;
 import io.moldau.broker.access.Verdict;
+import io.moldau.broker.config.Authorizers;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.AccessRules;
 import java.util.ArrayList;
@@ -15,12 +18,14 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +73,8 @@ final class AclsCommand extends CommandGroup {
                             "permission",
                             "operation",
                             "host");
-            for (var rule : inOrder(admin.describeAcls(filter).values().get())) {
+            var rules = inOrder(admin.describeAcls(filter).values().get());
+            for (var rule : rules) {
                 table.row(
                         AclOptions.word(rule.pattern().resourceType()),
                         rule.pattern().name(),
@@ -79,6 +85,26 @@ final class AclsCommand extends CommandGroup {
                         rule.entry().host());
             }
             print(table, "There are no such rules.");
+            warnOfIneffective(admin, rules);
+        }
+
+        /// Older versions accepted ACLs that the built-in authorizer can never match.
+        private void warnOfIneffective(Admin admin, List<AclBinding> rules) throws Exception {
+            var problems =
+                    rules.stream()
+                            .flatMap(rule -> AclValidation.problem(rule).stream())
+                            .distinct()
+                            .toList();
+            if (!problems.isEmpty() && !mayUsePlugin(admin)) {
+                problems.forEach(problem ->
+                        session().err().println("moldau: An ACL has no effect. " + problem));
+            }
+        }
+
+        private static boolean mayUsePlugin(Admin admin) throws Exception {
+            var nodes = admin.describeCluster().nodes().get();
+            return NodeSecurity.read(admin, nodes).authorizers().values().stream()
+                    .anyMatch(Authorizers::isPlugin);
         }
     }
 
@@ -148,6 +174,11 @@ final class AclsCommand extends CommandGroup {
 
         @Override
         void run(Admin admin) throws Exception {
+            if (!HostPattern.isValid(asked.host())) {
+                throw CliException.usage(
+                        "--host must be an IP address or a CIDR range, not '%s'."
+                                .formatted(asked.host()));
+            }
             var authorizer = authorizer(admin);
             var objects = new ArrayList<>();
             for (var operation : asked.operations()) {
@@ -188,19 +219,54 @@ final class AclsCommand extends CommandGroup {
 
         /// Decides here as the nodes do: with their rules and settings, and the same code.
         private Authorizer authorizer(Admin admin) throws Exception {
+            var node = admin.describeCluster().nodes().get().iterator().next();
+            var settings = settings(admin, node);
+            var className = value(settings, Authorizers.SETTING);
+            if (Authorizers.isPlugin(className)) {
+                throw CliException.failure(
+                        "Node %s uses the authorizer plug-in %s, whose decisions cannot be predicted from ACLs. 'moldau acls denials' lists what it denied."
+                                .formatted(node.id(), className));
+            }
             var rules = AccessRules.EMPTY;
             for (var rule : admin.describeAcls(AclBindingFilter.ANY).values().get()) {
                 rules = rules.plus(rule);
             }
             var all = rules;
-            var node = admin.describeCluster().nodes().get().iterator().next();
-            var settings = settings(admin, node);
+            warnOfOtherHosts(all);
             var superUsers = new HashSet<>(Authorizer.superUsers(value(settings, "super.users")));
             superUsers.addAll(admins(admin, node));
             return new Authorizer(
                     () -> all,
                     superUsers::contains,
                     Boolean.parseBoolean(value(settings, "allow.everyone.if.no.acl.found")));
+        }
+
+        /// An ACL for some of the requested hosts can change the result for those hosts.
+        private void warnOfOtherHosts(AccessRules rules) {
+            var resource = asked.resource();
+            var applicable =
+                    new ResourcePatternFilter(resource.type(), resource.name(), PatternType.MATCH);
+            var hosts =
+                    rules.inOrder().stream()
+                            .filter(rule -> applicable.matches(rule.pattern()))
+                            .map(AclBinding::entry)
+                            .filter(entry ->
+                                    entry.principal().equals(asked.principal())
+                                            || entry.principal().equals("User:*"))
+                            .map(AccessControlEntry::host)
+                            .filter(host ->
+                                    HostPattern.isValid(host)
+                                            && !HostPattern.matches(host, asked.host()))
+                            .filter(host -> HostPattern.matches(asked.host(), host))
+                            .distinct()
+                            .toList();
+            if (!hosts.isEmpty()) {
+                session()
+                        .err()
+                        .println(
+                                "moldau: Further ACLs apply to clients from %s; give the client's address with --host."
+                                        .formatted(String.join(", ", hosts)));
+            }
         }
 
         /// Users whom no rule concerns, and of whom Kafka's protocol does not tell.

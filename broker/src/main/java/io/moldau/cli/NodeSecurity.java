@@ -1,5 +1,6 @@
 package io.moldau.cli;
 
+import io.moldau.broker.config.Authorizers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,9 +19,9 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /// What the nodes tell of their certificates and access rules, as far as one may ask them.
 ///
-/// @param guarded whether each node asks its access rules, by node id
+/// @param authorizers `authorizer.class.name` by node id; empty for a node without an authorizer
 /// @param certificates in the order in which they end
-record NodeSecurity(Map<Integer, Boolean> guarded, List<Certificate> certificates) {
+record NodeSecurity(Map<Integer, String> authorizers, List<Certificate> certificates) {
     private static final String DAYS_LEFT = ".certificate.days.left";
     private static final String LISTENER = "listener.name.";
     private static final int TIMEOUT_MS = 5_000;
@@ -33,28 +34,28 @@ record NodeSecurity(Map<Integer, Boolean> guarded, List<Certificate> certificate
                                 nodes.stream().map(NodeSecurity::resource).toList(),
                                 new DescribeConfigsOptions().timeoutMs(TIMEOUT_MS))
                         .values();
-        var guarded = new TreeMap<Integer, Boolean>();
+        var authorizers = new TreeMap<Integer, String>();
         var certificates = new ArrayList<Certificate>();
         for (var node : nodes) {
             try {
                 var config = answers.get(resource(node)).get();
-                guarded.put(node.id(), isGuarded(config));
+                authorizers.put(node.id(), authorizer(config));
                 certificates.addAll(certificates(node.id(), config));
             } catch (ExecutionException _) {
                 // Gone just now, or not for this user to see: the other nodes' answers still count.
             }
         }
         certificates.sort(Comparator.comparingLong(Certificate::daysLeft));
-        return new NodeSecurity(guarded, certificates);
+        return new NodeSecurity(authorizers, certificates);
     }
 
     private static ConfigResource resource(Node node) {
         return new ConfigResource(ConfigResource.Type.BROKER, node.idString());
     }
 
-    private static boolean isGuarded(Config config) {
+    private static String authorizer(Config config) {
         var authorizer = config.get("authorizer.class.name");
-        return authorizer != null && authorizer.value() != null && !authorizer.value().isEmpty();
+        return authorizer == null || authorizer.value() == null ? "" : authorizer.value();
     }
 
     private static List<Certificate> certificates(int node, Config config) {
@@ -84,12 +85,12 @@ record NodeSecurity(Map<Integer, Boolean> guarded, List<Certificate> certificate
 
     /// Nodes that let everybody do everything while others ask their rules.
     List<Integer> open() {
-        return guarded.containsValue(true) ? having(false) : List.of();
+        return having(true).isEmpty() ? List.of() : having(false);
     }
 
     private List<Integer> having(boolean rules) {
-        return guarded.entrySet().stream()
-                .filter(node -> node.getValue() == rules)
+        return authorizers.entrySet().stream()
+                .filter(node -> node.getValue().isEmpty() != rules)
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -105,7 +106,31 @@ record NodeSecurity(Map<Integer, Boolean> guarded, List<Certificate> certificate
                     "Everybody may do everything on node %s: start it with authorizer.class.name, as node %s."
                             .formatted(text(open()), text(having(true))));
         }
+        var kinds = nodesByAuthorizer();
+        if (kinds.size() > 1) {
+            sentences.add(
+                    "The nodes use different authorizers, so access depends on the node: %s. Set the same authorizer.class.name on all."
+                            .formatted(
+                                    kinds.entrySet().stream()
+                                            .map(kind ->
+                                                    kind.getKey()
+                                                            + " on node "
+                                                            + text(kind.getValue()))
+                                            .collect(Collectors.joining("; "))));
+        }
         return sentences;
+    }
+
+    private Map<String, List<Integer>> nodesByAuthorizer() {
+        return having(true).stream()
+                .collect(
+                        Collectors.groupingBy(
+                                node ->
+                                        Authorizers.isPlugin(authorizers.get(node))
+                                                ? authorizers.get(node)
+                                                : "built-in",
+                                TreeMap::new,
+                                Collectors.toList()));
     }
 
     private static String sentence(Certificate first) {

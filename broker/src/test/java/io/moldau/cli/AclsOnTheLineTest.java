@@ -16,8 +16,20 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.server.authorizer.AclCreateResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -70,10 +82,14 @@ class AclsOnTheLineTest {
     }
 
     private static String run(String line) {
+        return run(node, line);
+    }
+
+    private static String run(BrokerNode target, String line) {
         var out = new ByteArrayOutputStream();
         var stream = new PrintStream(out, true, StandardCharsets.UTF_8);
         var session = new Session(InputStream.nullInputStream(), stream, stream, false);
-        var broker = " -b 127.0.0.1:" + node.listeners().getFirst().port();
+        var broker = " -b 127.0.0.1:" + target.listeners().getFirst().port();
         Main.run(session, (line + broker).split(" ", -1));
         return out.toString(StandardCharsets.UTF_8);
     }
@@ -108,6 +124,82 @@ class AclsOnTheLineTest {
                 .isEqualTo("Allowed User:spark to CreateTokens user User:edu.\n");
         assertThat(run("acls explain" + rule + "User:edu"))
                 .startsWith("User:spark may CreateTokens user User:edu: a rule allows");
+    }
+
+    @Test
+    void aDenyForACidrRangeIsEnforcedAndExplained() {
+        var acl = " --principal User:ANONYMOUS --operation Delete --topic ledger";
+        run("topics create ledger");
+        run("acls allow --principal User:* --operation All --topic ledger");
+        run("acls deny" + acl + " --host 127.0.0.0/8");
+
+        run("topics delete ledger");
+
+        assertThat(run("topics list")).contains("ledger");
+        assertThat(run("acls explain" + acl + " --host ::ffff:127.0.0.9"))
+                .startsWith("User:ANONYMOUS may not Delete topic ledger")
+                .contains("--host 127.0.0.0/8");
+        assertThat(run("acls explain" + acl + " --host 10.0.0.1"))
+                .startsWith("User:ANONYMOUS may Delete");
+        assertThat(run("acls explain" + acl))
+                .contains("Further ACLs apply to clients from 127.0.0.0/8");
+        assertThat(run("acls deny" + acl + " --host localhost")).contains("matches no client");
+    }
+
+    @Test
+    void explainDoesNotPredictTheDecisionsOfAPlugin(@TempDir Path data) {
+        var settings =
+                Map.of(
+                        "listeners", "PLAINTEXT://127.0.0.1:0",
+                        "cluster.listen", "127.0.0.1:0",
+                        "admin.listen", "none",
+                        "log.dir", data.toString(),
+                        "authorizer.class.name", AllowAll.class.getName());
+        try (var other =
+                BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system())) {
+            assertThat(run(other, "acls explain --principal edu --operation Read --topic t"))
+                    .contains("uses the authorizer plug-in " + AllowAll.class.getName())
+                    .doesNotContain("may not");
+        }
+    }
+
+    /// Allows everything, and has no ACLs.
+    public static final class AllowAll implements org.apache.kafka.server.authorizer.Authorizer {
+        @Override
+        public void configure(Map<String, ?> configs) {}
+
+        @Override
+        public Map<Endpoint, CompletableFuture<Void>> start(AuthorizerServerInfo server) {
+            return Map.of();
+        }
+
+        @Override
+        public List<AuthorizationResult> authorize(
+                AuthorizableRequestContext client, List<Action> actions) {
+            return Collections.nCopies(actions.size(), AuthorizationResult.ALLOWED);
+        }
+
+        @Override
+        public List<CompletableFuture<AclCreateResult>> createAcls(
+                AuthorizableRequestContext client, List<AclBinding> acls) {
+            var rejected = new AclCreateResult(new InvalidRequestException("No ACLs."));
+            return Collections.nCopies(acls.size(), CompletableFuture.completedFuture(rejected));
+        }
+
+        @Override
+        public List<CompletableFuture<AclDeleteResult>> deleteAcls(
+                AuthorizableRequestContext client, List<AclBindingFilter> filters) {
+            var nothing = new AclDeleteResult(List.of());
+            return Collections.nCopies(filters.size(), CompletableFuture.completedFuture(nothing));
+        }
+
+        @Override
+        public List<AclBinding> acls(AclBindingFilter filter) {
+            return List.of();
+        }
+
+        @Override
+        public void close() {}
     }
 
     @Test

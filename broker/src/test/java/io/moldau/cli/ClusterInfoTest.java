@@ -28,10 +28,25 @@ class ClusterInfoTest {
     }
 
     @Test
+    void itNamesNodesWithDifferentAuthorizers() {
+        var authorizers =
+                Map.of(
+                        1, "kafka.security.authorizer.AclAuthorizer",
+                        2, "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        3, "example.Authorizer");
+
+        assertThat(new NodeSecurity(authorizers, List.of()).sentences())
+                .singleElement()
+                .asString()
+                .contains("built-in on node 1, 2; example.Authorizer on node 3");
+    }
+
+    @Test
     void itNamesTheNodesThatLetEverybodyDoEverything() {
         var security =
                 new NodeSecurity(
-                        Map.of(1, true, 2, false), List.of(new Certificate(1, "listener SSL", -3)));
+                        Map.of(1, "kafka.security.authorizer.AclAuthorizer", 2, ""),
+                        List.of(new Certificate(1, "listener SSL", -3)));
 
         assertThat(security.sentences())
                 .containsExactly(

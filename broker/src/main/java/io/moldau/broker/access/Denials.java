@@ -74,6 +74,9 @@ public final class Denials {
                             .formatted(rule.entry().operation(), rule.entry().principal());
             case Verdict.NothingAllows _ -> "no rule allows it";
             case Verdict.NoRules _ -> "there is no rule for the resource";
+            case Verdict.ByPlugin(var allows) ->
+                    "the authorizer plug-in %s it".formatted(allows ? "allows" : "denies");
+            case Verdict.PluginFailed(var failure) -> "the authorizer plug-in failed: " + failure;
             case Verdict.Allowed _, Verdict.SuperUser _ -> "it is allowed";
         };
     }

@@ -20,7 +20,6 @@ import org.apache.kafka.common.resource.ResourceType;
 final class Judge {
     private static final String ANYTHING = ResourcePattern.WILDCARD_RESOURCE;
     private static final String EVERYONE = "User:*";
-    private static final String ANYWHERE = "*";
 
     private final AccessRules rules;
     private final boolean allowsEveryone;
@@ -77,7 +76,7 @@ final class Judge {
     private static boolean isAbout(AccessControlEntry entry, Question question) {
         return (entry.principal().equals(question.principal())
                         || entry.principal().equals(EVERYONE))
-                && (entry.host().equals(ANYWHERE) || entry.host().equals(question.host()));
+                && HostPattern.matches(entry.host(), question.host());
     }
 
     private static boolean denies(AccessControlEntry entry, AclOperation asked) {

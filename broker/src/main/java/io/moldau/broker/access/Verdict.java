@@ -19,11 +19,20 @@ public sealed interface Verdict {
     /// There are rules for the resource, and none of them allows it.
     record NothingAllows() implements Verdict {}
 
+    /// An authorizer plug-in decided; it gives no reason.
+    record ByPlugin(boolean allows) implements Verdict {}
+
+    /// An authorizer plug-in threw an exception or exceeded its time limit.
+    ///
+    /// @param failure the simple name of the exception's class
+    record PluginFailed(String failure) implements Verdict {}
+
     default boolean isAllowed() {
         return switch (this) {
             case SuperUser _, Allowed _ -> true;
             case NoRules(var allowsEveryone) -> allowsEveryone;
-            case Denied _, NothingAllows _ -> false;
+            case ByPlugin(var allows) -> allows;
+            case Denied _, NothingAllows _, PluginFailed _ -> false;
         };
     }
 }

@@ -1,8 +1,9 @@
-/// Who may do what: the rules of access, and what follows from them for one question.
+/// Authorization decisions: the built-in [Authorizer], the syntax of ACLs, calls of authorizer and
+/// policy plug-ins, and the list of recent denials.
 ///
-/// What lives here: [Authorizer], the list of what was denied lately. What it may touch: the rules
-/// in the metadata image and nothing that waits. Who calls it: the guard in front of the handlers,
-/// and the command line, which explains a decision with the same code that made it.
+/// Nothing here blocks a request's thread; plug-ins run on a [PluginExecutor]. The callers are the
+/// guard in front of the handlers, the ACL handlers, and the command line, which explains a
+/// decision with the code that made it.
 @NullMarked
 package io.moldau.broker.access;
 

@@ -1,21 +1,91 @@
 package io.moldau.broker.api;
 
-import io.moldau.metadata.AccessRules;
+import io.moldau.broker.access.AclValidation;
+import io.moldau.broker.access.HostPattern;
+import io.moldau.broker.access.HostPatternSupport;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.AddAccessRule;
+import io.moldau.metadata.MetadataCommand.RemoveAccessRule;
+import io.moldau.metadata.Outcome;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.server.authorizer.AclCreateResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
+import org.jspecify.annotations.Nullable;
 
-/// The rules of access, as far as requests read and change them.
+/// The ACLs of the built-in authorizer, which are stored in the cluster's metadata. A change is
+/// acknowledged when every live node enforces it.
 ///
-/// @param isEnforced whether an authorizer is configured. Without one nobody may look at rules that
-///   nobody keeps to, as with Kafka
-public record AccessControl(MetadataAccess metadata, boolean isEnforced) {
+/// @param nodeId this node
+public record AccessControl(MetadataAccess metadata, int nodeId, boolean isEnforced)
+        implements AclStore {
 
-    AccessRules rules() {
-        return metadata.image().accessRules();
+    @Override
+    public CompletableFuture<List<AclBinding>> describe(AclBindingFilter filter) {
+        return CompletableFuture.completedFuture(matching(filter));
     }
 
-    /// Answered when every live node keeps to it.
-    CompletableFuture<Reply> submit(MetadataCommand command) {
-        return metadata.submitForAll(command).thenApply(Reply::of);
+    private List<AclBinding> matching(AclBindingFilter filter) {
+        return metadata.image().accessRules().inOrder().stream().filter(filter::matches).toList();
+    }
+
+    @Override
+    public CompletableFuture<List<AclCreateResult>> create(
+            RequestContext client, List<AclBinding> acls) {
+        return Futures.inOrder(acls.stream().map(this::create).toList());
+    }
+
+    private CompletableFuture<AclCreateResult> create(AclBinding acl) {
+        return AclValidation.problem(acl)
+                .<ApiException>map(InvalidRequestException::new)
+                .or(() -> unsupportedByOthers(acl.entry().host()))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> submit(new AddAccessRule(acl)))
+                .thenApply(AclCreateResult::new);
+    }
+
+    private Optional<ApiException> unsupportedByOthers(String host) {
+        var older =
+                HostPattern.isCanonical(host)
+                        ? List.of()
+                        : HostPatternSupport.missingOn(metadata.image(), nodeId);
+        return older.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new UnsupportedVersionException(
+                                "The nodes %s run a version that would not enforce the host '%s': upgrade or remove them, or name single addresses in full, such as 10.0.0.1 or 0:0:0:0:0:0:0:1."
+                                        .formatted(older, host)));
+    }
+
+    @Override
+    public CompletableFuture<List<AclDeleteResult>> delete(
+            RequestContext client, List<AclBindingFilter> filters) {
+        return Futures.inOrder(filters.stream().map(this::deleteMatching).toList());
+    }
+
+    private CompletableFuture<AclDeleteResult> deleteMatching(AclBindingFilter filter) {
+        return Futures.inOrder(matching(filter).stream().map(this::delete).toList())
+                .thenApply(AclDeleteResult::new);
+    }
+
+    private CompletableFuture<AclBindingDeleteResult> delete(AclBinding acl) {
+        return submit(new RemoveAccessRule(acl))
+                .thenApply(error -> new AclBindingDeleteResult(acl, error));
+    }
+
+    /// @return the error, or null
+    private CompletableFuture<@Nullable ApiException> submit(MetadataCommand command) {
+        return metadata.submitForAll(command)
+                .thenApply(outcome ->
+                        outcome instanceof Outcome.Refused(var error, var message)
+                                ? error.exception(message)
+                                : null);
     }
 }

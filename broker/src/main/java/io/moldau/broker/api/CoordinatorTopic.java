@@ -23,30 +23,37 @@ public final class CoordinatorTopic {
     private final String settingsPrefix;
     private final MetadataAccess metadata;
     private final Supplier<BrokerConfig> settings;
+    private final Policies policies;
 
     private CoordinatorTopic(
             String name,
             String settingsPrefix,
             MetadataAccess metadata,
-            Supplier<BrokerConfig> settings) {
+            Supplier<BrokerConfig> settings,
+            Policies policies) {
         this.name = name;
         this.settingsPrefix = settingsPrefix;
         this.metadata = metadata;
         this.settings = settings;
+        this.policies = policies;
     }
 
     /// @param settings the broker's settings in force
     public static CoordinatorTopic ofGroups(
-            MetadataAccess metadata, Supplier<BrokerConfig> settings) {
+            MetadataAccess metadata, Supplier<BrokerConfig> settings, Policies policies) {
         return new CoordinatorTopic(
-                Topic.GROUP_METADATA_TOPIC_NAME, "offsets.topic.", metadata, settings);
+                Topic.GROUP_METADATA_TOPIC_NAME, "offsets.topic.", metadata, settings, policies);
     }
 
     /// @param settings the broker's settings in force
     public static CoordinatorTopic ofTransactions(
-            MetadataAccess metadata, Supplier<BrokerConfig> settings) {
+            MetadataAccess metadata, Supplier<BrokerConfig> settings, Policies policies) {
         return new CoordinatorTopic(
-                Topic.TRANSACTION_STATE_TOPIC_NAME, "transaction.state.log.", metadata, settings);
+                Topic.TRANSACTION_STATE_TOPIC_NAME,
+                "transaction.state.log.",
+                metadata,
+                settings,
+                policies);
     }
 
     public String name() {
@@ -82,7 +89,8 @@ public final class CoordinatorTopic {
                                 TopicConfig.SEGMENT_BYTES_CONFIG,
                                 Integer.toString(broker.getInt(settingsPrefix + "segment.bytes"))),
                         ThreadLocalRandom.current().nextLong());
-        return metadata.submitForAll(create)
+        return policies.createTopic(
+                        create, create.configs(), image, () -> metadata.submitForAll(create))
                 .thenApply(outcome ->
                         outcome instanceof Outcome.Refused(var error, _)
                                         && error != Errors.TOPIC_ALREADY_EXISTS

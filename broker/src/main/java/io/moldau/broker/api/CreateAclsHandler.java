@@ -1,22 +1,25 @@
 package io.moldau.broker.api;
 
-import io.moldau.metadata.MetadataCommand.AddAccessRule;
+import io.moldau.broker.access.Resource;
+import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 /// `CreateAcls`, API key 30, versions 1–3.
 ///
 /// Each rule is decided for itself, and answered once every live node keeps to it.
 public final class CreateAclsHandler
         implements RequestHandler<CreateAclsRequestData, CreateAclsResponseData> {
-    private final AccessControl access;
+    private final AclStore access;
 
-    public CreateAclsHandler(AccessControl access) {
+    public CreateAclsHandler(AclStore access) {
         this.access = access;
     }
 
@@ -33,20 +36,50 @@ public final class CreateAclsHandler
                     errorResponse(
                             request, Errors.SECURITY_DISABLED, "No Authorizer is configured."));
         }
-        return Futures.inOrder(request.creations().stream().map(this::create).toList())
-                .thenApply(replies ->
-                        new CreateAclsResponseData()
-                                .setResults(
-                                        replies.stream().map(CreateAclsHandler::result).toList()));
+        var results = new ArrayList<AclCreationResult>();
+        var valid = new ArrayList<AclBinding>();
+        var pending = new ArrayList<AclCreationResult>();
+        for (var creation : request.creations()) {
+            try {
+                valid.add(validated(AclMessages.rule(creation)));
+                pending.add(result(Reply.OK));
+                results.add(pending.getLast());
+            } catch (IllegalArgumentException invalid) {
+                results.add(result(new Reply(Errors.INVALID_REQUEST, invalid.getMessage())));
+            }
+        }
+        return access.create(context, valid)
+                .thenApply(created -> {
+                    for (int i = 0; i < created.size(); i++) {
+                        var reply = Reply.of(created.get(i).exception());
+                        pending.get(i)
+                                .setErrorCode(reply.error().code())
+                                .setErrorMessage(reply.message());
+                    }
+                    return new CreateAclsResponseData().setResults(results);
+                });
     }
 
-    private CompletableFuture<Reply> create(AclCreation creation) {
-        try {
-            return access.submit(new AddAccessRule(AclMessages.rule(creation)));
-        } catch (IllegalArgumentException indefinite) {
-            return CompletableFuture.completedFuture(
-                    new Reply(Errors.INVALID_REQUEST, indefinite.getMessage()));
+    /// Checks what Kafka checks before it calls any authorizer.
+    ///
+    /// @throws IllegalArgumentException if the ACL is invalid
+    private static AclBinding validated(AclBinding acl) {
+        var pattern = acl.pattern();
+        if (acl.isUnknown()) {
+            throw new IllegalArgumentException(
+                    "The ACL has an unknown element: %s.".formatted(acl));
         }
+        if (pattern.name().isEmpty()) {
+            throw new IllegalArgumentException("The ACL's resource name is empty.");
+        }
+        if (pattern.resourceType() == ResourceType.CLUSTER
+                && !pattern.name().equals(Resource.CLUSTER.name())
+                && !pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE)) {
+            throw new IllegalArgumentException(
+                    "The only name of a CLUSTER resource is %s."
+                            .formatted(Resource.CLUSTER.name()));
+        }
+        return acl;
     }
 
     private static AclCreationResult result(Reply reply) {

@@ -45,7 +45,7 @@ public final class CreateDelegationTokenHandler
     @Override
     public CompletableFuture<CreateDelegationTokenResponseData> handle(
             RequestContext context, CreateDelegationTokenRequestData request) {
-        var refusal = tokens.refusal(context.principal());
+        var refusal = tokens.refusal(context.basePrincipal());
         if (refusal == Errors.NONE
                 && request.renewers().stream()
                         .anyMatch(who -> !who.principalType().equals(KafkaPrincipal.USER_TYPE))) {
@@ -54,7 +54,7 @@ public final class CreateDelegationTokenHandler
         if (refusal != Errors.NONE) {
             return CompletableFuture.completedFuture(errorResponse(request, refusal, ""));
         }
-        var token = token(context.principal(), request);
+        var token = token(context.basePrincipal(), request);
         return tokens.submit(new IssueToken(token))
                 .thenApply(error ->
                         error == Errors.NONE

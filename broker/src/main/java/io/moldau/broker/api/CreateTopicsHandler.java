@@ -93,7 +93,8 @@ public final class CreateTopicsHandler
             case NewTopics.Order.Refused(var error, var message) ->
                     CompletableFuture.completedFuture(refused(wish.name(), error, message));
             case NewTopics.Order.Placeable(var command) ->
-                    decider.decide(command)
+                    newTopics
+                            .ifPermitted(wish, command, () -> decider.decide(command))
                             .thenApplyAsync(outcome -> result(command, outcome), Futures.ASIDE);
         };
     }
@@ -168,7 +169,7 @@ public final class CreateTopicsHandler
         private ClusterImage image = BrokerOnlyPlacement.brokersOf(metadata.image());
 
         @Override
-        public CompletableFuture<Outcome> decide(CreateTopic command) {
+        public synchronized CompletableFuture<Outcome> decide(CreateTopic command) {
             var decision = MetadataMachine.decide(command, image);
             image = decision.image();
             return CompletableFuture.completedFuture(decision.outcome());

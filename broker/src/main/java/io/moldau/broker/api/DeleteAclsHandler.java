@@ -1,24 +1,23 @@
 package io.moldau.broker.api;
 
-import io.moldau.metadata.MetadataCommand.RemoveAccessRule;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
-import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.authorizer.AclDeleteResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
 
 /// `DeleteAcls`, API key 31, versions 1–3.
 ///
 /// A filter is answered with the rules that it matched, once no live node keeps to them any more.
 public final class DeleteAclsHandler
         implements RequestHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
-    private final AccessControl access;
+    private final AclStore access;
 
-    public DeleteAclsHandler(AccessControl access) {
+    public DeleteAclsHandler(AclStore access) {
         this.access = access;
     }
 
@@ -35,30 +34,41 @@ public final class DeleteAclsHandler
                     errorResponse(
                             request, Errors.SECURITY_DISABLED, "No Authorizer is configured."));
         }
-        return Futures.inOrder(request.filters().stream().map(this::delete).toList())
-                .thenApply(results -> new DeleteAclsResponseData().setFilterResults(results));
+        var filters = request.filters().stream().map(AclMessages::filter).toList();
+        return access.delete(
+                        context, filters.stream().filter(filter -> !filter.isUnknown()).toList())
+                .thenApply(deleted -> {
+                    var response = new DeleteAclsResponseData();
+                    var results = deleted.iterator();
+                    for (var filter : filters) {
+                        response.filterResults()
+                                .add(
+                                        filter.isUnknown()
+                                                ? refused(
+                                                        Errors.INVALID_REQUEST,
+                                                        "The filter has a part that is not known.")
+                                                : result(results.next()));
+                    }
+                    return response;
+                });
     }
 
-    private CompletableFuture<DeleteAclsFilterResult> delete(DeleteAclsFilter asked) {
-        var filter = AclMessages.filter(asked);
-        if (filter.isUnknown()) {
-            return CompletableFuture.completedFuture(
-                    refused(Errors.INVALID_REQUEST, "The filter has a part that is not known."));
-        }
-        return Futures.inOrder(
-                        access.rules().inOrder().stream()
-                                .filter(filter::matches)
-                                .map(this::delete)
-                                .toList())
-                .thenApply(deleted -> new DeleteAclsFilterResult().setMatchingAcls(deleted));
+    private static DeleteAclsFilterResult result(AclDeleteResult deleted) {
+        var reply = Reply.of(deleted.exception());
+        return reply.isError()
+                ? refused(reply.error(), reply.message())
+                : new DeleteAclsFilterResult()
+                        .setMatchingAcls(
+                                deleted.aclBindingDeleteResults().stream()
+                                        .map(DeleteAclsHandler::matching)
+                                        .toList());
     }
 
-    private CompletableFuture<DeleteAclsMatchingAcl> delete(AclBinding rule) {
-        return access.submit(new RemoveAccessRule(rule))
-                .thenApply(reply ->
-                        AclMessages.matching(rule)
-                                .setErrorCode(reply.error().code())
-                                .setErrorMessage(reply.message()));
+    private static DeleteAclsMatchingAcl matching(AclBindingDeleteResult deleted) {
+        var reply = Reply.of(deleted.exception());
+        return AclMessages.matching(deleted.aclBinding())
+                .setErrorCode(reply.error().code())
+                .setErrorMessage(reply.message());
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.moldau.broker.api;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeAclsResponseData.DescribeAclsResource;
@@ -16,9 +18,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 /// failure.
 public final class DescribeAclsHandler
         implements RequestHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
-    private final AccessControl access;
+    private final AclStore access;
 
-    public DescribeAclsHandler(AccessControl access) {
+    public DescribeAclsHandler(AclStore access) {
         this.access = access;
     }
 
@@ -30,27 +32,31 @@ public final class DescribeAclsHandler
     @Override
     public CompletableFuture<DescribeAclsResponseData> handle(
             RequestContext context, DescribeAclsRequestData request) {
-        return CompletableFuture.completedFuture(answer(request));
-    }
-
-    private DescribeAclsResponseData answer(DescribeAclsRequestData request) {
         if (!access.isEnforced()) {
-            return errorResponse(
-                    request, Errors.SECURITY_DISABLED, "No Authorizer is configured on the broker");
+            return CompletableFuture.completedFuture(
+                    errorResponse(
+                            request,
+                            Errors.SECURITY_DISABLED,
+                            "No Authorizer is configured on the broker"));
         }
         var filter = AclMessages.filter(request);
         if (filter.isUnknown()) {
-            return errorResponse(
-                    request, Errors.INVALID_REQUEST, "The filter has a part that is not known.");
+            return CompletableFuture.completedFuture(
+                    errorResponse(
+                            request,
+                            Errors.INVALID_REQUEST,
+                            "The filter has a part that is not known."));
         }
+        return access.describe(filter).thenApply(DescribeAclsHandler::response);
+    }
+
+    private static DescribeAclsResponseData response(List<AclBinding> acls) {
         Map<ResourcePattern, DescribeAclsResource> resources = new LinkedHashMap<>();
-        for (var rule : access.rules().inOrder()) {
-            if (filter.matches(rule)) {
-                resources
-                        .computeIfAbsent(rule.pattern(), DescribeAclsHandler::resource)
-                        .acls()
-                        .add(AclMessages.description(rule.entry()));
-            }
+        for (var acl : acls) {
+            resources
+                    .computeIfAbsent(acl.pattern(), DescribeAclsHandler::resource)
+                    .acls()
+                    .add(AclMessages.description(acl.entry()));
         }
         var response = new DescribeAclsResponseData();
         response.resources().addAll(resources.values());

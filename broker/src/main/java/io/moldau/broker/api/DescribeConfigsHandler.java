@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigEntry;
 import io.moldau.broker.config.ResourceSettings;
@@ -71,6 +72,13 @@ public final class DescribeConfigsHandler
                 : CompletableFuture.completedFuture(describe(request));
     }
 
+    /// An authorizer plug-in does not know the cluster's admins, so they are not super users then.
+    private ConfigEntry withAdmins(ConfigEntry entry) {
+        return Authorizers.plugin(settings.get()).isPresent()
+                ? entry
+                : SuperUsers.described(entry, metadata.image());
+    }
+
     private DescribeConfigsResponseData describe(DescribeConfigsRequestData request) {
         var response = new DescribeConfigsResponseData();
         for (var asked : request.resources()) {
@@ -99,7 +107,7 @@ public final class DescribeConfigsHandler
                                         keys == null
                                                 || keys.isEmpty()
                                                 || keys.contains(entry.name()))
-                                .map(entry -> SuperUsers.described(entry, metadata.image()))
+                                .map(entry -> withAdmins(entry))
                                 .map(entry -> result(request, entry))
                                 .toList());
     }

@@ -36,7 +36,7 @@ public final class DescribeDelegationTokenHandler
     @Override
     public CompletableFuture<DescribeDelegationTokenResponseData> handle(
             RequestContext context, DescribeDelegationTokenRequestData request) {
-        var refusal = tokens.refusal(context.principal());
+        var refusal = tokens.refusal(context.basePrincipal());
         return CompletableFuture.completedFuture(
                 refusal == Errors.NONE
                         ? new DescribeDelegationTokenResponse(

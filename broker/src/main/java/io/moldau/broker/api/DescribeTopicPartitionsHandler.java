@@ -18,18 +18,19 @@ import org.apache.kafka.common.protocol.Errors;
 /// `DescribeTopicPartitions`, API key 75, version 0.
 ///
 /// Metadata in pages, with the eligible leader replicas (KIP-966): topics by name, and as many
-/// partitions as the client asks for but never more than 2000. The cursor names the first partition
-/// that did not fit; no topics means all of them.
+/// partitions as the client asks for but never more than the limit. The cursor names the first
+/// partition that did not fit; no topics means all of them.
 public final class DescribeTopicPartitionsHandler
         implements RequestHandler<
                 DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
-    /// Kafka's default of `max.request.partition.size.limit`.
-    private static final int MAX_PARTITIONS = 2000;
-
     private final MetadataAccess metadata;
     private final NodeAddresses addresses;
+    private final int partitionsMax;
 
-    public DescribeTopicPartitionsHandler(MetadataAccess metadata, NodeAddresses addresses) {
+    /// @param partitionsMax `max.request.partition.size.limit`
+    public DescribeTopicPartitionsHandler(
+            MetadataAccess metadata, NodeAddresses addresses, int partitionsMax) {
+        this.partitionsMax = partitionsMax;
         this.metadata = metadata;
         this.addresses = addresses;
     }
@@ -80,7 +81,7 @@ public final class DescribeTopicPartitionsHandler
             String startIn) {
         var nodes = new ReachableNodes(image, addresses, context);
         var response = new DescribeTopicPartitionsResponseData();
-        int room = Math.clamp(request.responsePartitionLimit(), 1, MAX_PARTITIONS);
+        int room = Math.clamp(request.responsePartitionLimit(), 1, partitionsMax);
         while (names.hasNext()) {
             var name = names.next();
             int from = name.equals(startIn) ? startAt : 0;

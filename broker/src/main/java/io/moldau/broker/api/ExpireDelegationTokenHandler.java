@@ -32,7 +32,7 @@ public final class ExpireDelegationTokenHandler
     public CompletableFuture<ExpireDelegationTokenResponseData> handle(
             RequestContext context, ExpireDelegationTokenRequestData request) {
         return tokens.change(
-                        context.principal(),
+                        context.basePrincipal(),
                         request.hmac(),
                         token -> expired(context, request, token))
                 .thenApply(expiry ->
@@ -42,7 +42,7 @@ public final class ExpireDelegationTokenHandler
 
     private CompletableFuture<TokenRequests.Expiry> expired(
             RequestContext context, ExpireDelegationTokenRequestData request, TokenImage token) {
-        if (!token.isRenewedBy(context.principal())) {
+        if (!token.isRenewedBy(context.basePrincipal())) {
             return TokenRequests.Expiry.refused(Errors.DELEGATION_TOKEN_OWNER_MISMATCH);
         }
         if (request.expiryTimePeriodMs() < 0) {

@@ -11,7 +11,10 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Partitions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -27,6 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
 
 /// `Fetch`, API key 1, versions 4–18.
 ///
@@ -94,32 +98,63 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             case FetchPlan.Refused(var error) ->
                     CompletableFuture.completedFuture(
                             new FetchResponseData().setErrorCode(error.code()));
-            case FetchPlan.Read read -> {
-                int bytesMax = Math.min(request.maxBytes(), responseBytesMax);
-                var items = itemsOf(context, request, read, bytesMax);
-                yield hasEarly(items)
-                        ? awaitEpochs(read, items)
-                                .thenCompose(_ ->
-                                        read(
-                                                context,
-                                                request,
-                                                read,
-                                                itemsOf(context, request, read, bytesMax),
-                                                bytesMax))
-                        : read(context, request, read, items, bytesMax);
+            case FetchPlan.Read plan -> {
+                var decided = readable.prepare(context, () -> topicsOf(plan));
+                yield decided.isDone()
+                        ? fetch(context, request, plan, decided.join())
+                        : decided.thenComposeAsync(
+                                allowed -> fetch(context, request, plan, allowed),
+                                context.connection().eventLoop());
             }
         };
     }
 
+    private CompletableFuture<FetchResponseData> fetch(
+            RequestContext context,
+            FetchRequestData request,
+            FetchPlan.Read plan,
+            ReadableTopics allowed) {
+        int bytesMax = Math.min(request.maxBytes(), responseBytesMax);
+        var items = itemsOf(context, request, plan, allowed, bytesMax);
+        return hasEarly(items)
+                ? awaitEpochs(plan, items)
+                        .thenCompose(_ ->
+                                read(
+                                        context,
+                                        request,
+                                        plan,
+                                        itemsOf(context, request, plan, allowed, bytesMax),
+                                        bytesMax))
+                : read(context, request, plan, items, bytesMax);
+    }
+
+    private Set<String> topicsOf(FetchPlan.Read plan) {
+        return plan.targets().stream()
+                .map(this::nameOf)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+    }
+
+    /// Null for an unknown topic id.
+    private @Nullable String nameOf(FetchTarget target) {
+        return target.topic().isEmpty()
+                ? partitions.image().topicName(target.topicId())
+                : target.topic();
+    }
+
     private List<FetchItem> itemsOf(
-            RequestContext context, FetchRequestData request, FetchPlan.Read plan, int bytesMax) {
+            RequestContext context,
+            FetchRequestData request,
+            FetchPlan.Read plan,
+            ReadableTopics allowed,
+            int bytesMax) {
         var items = new ArrayList<FetchItem>(plan.targets().size());
         FetchTarget before = null;
         boolean isReadable = false;
         int left = bytesMax;
         for (var target : plan.targets()) {
             if (before == null || !target.isOfTopicOf(before)) {
-                isReadable = isReadable(context, target);
+                isReadable = isReadable(context, target, allowed);
             }
             items.add(isReadable ? itemOf(context, request, target, left) : FetchItem.denied());
             before = target;
@@ -129,15 +164,12 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
     }
 
     /// A topic that does not exist is left to the look-up, unless its name says whose it would be.
-    private boolean isReadable(RequestContext context, FetchTarget target) {
-        if (readable.equals(ReadableTopics.ALL)) {
+    private boolean isReadable(RequestContext context, FetchTarget target, ReadableTopics allowed) {
+        if (allowed.equals(ReadableTopics.ALL)) {
             return true;
         }
-        var name =
-                target.topic().isEmpty()
-                        ? partitions.image().topicName(target.topicId())
-                        : target.topic();
-        return name == null || readable.contains(context, name);
+        var name = nameOf(target);
+        return name == null || allowed.contains(context, name);
     }
 
     private static boolean hasEarly(List<FetchItem> items) {

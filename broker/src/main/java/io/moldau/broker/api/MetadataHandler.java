@@ -181,6 +181,7 @@ public final class MetadataHandler
                         outcome instanceof Outcome.Refused(var error, _)
                                         && error != Errors.TOPIC_ALREADY_EXISTS
                                         && error != Errors.REQUEST_TIMED_OUT // Not there yet.
+                                        && error != Errors.POLICY_VIOLATION // Unknown, as in Kafka.
                                 ? error
                                 : Errors.NONE);
     }

@@ -24,9 +24,11 @@ public final class NewTopics {
 
     private final MetadataAccess metadata;
     private final Supplier<BrokerConfig> settings;
+    private final Policies policies;
 
     /// @param settings the broker's settings in force
-    public NewTopics(MetadataAccess metadata, Supplier<BrokerConfig> settings) {
+    public NewTopics(MetadataAccess metadata, Supplier<BrokerConfig> settings, Policies policies) {
+        this.policies = policies;
         this.metadata = metadata;
         this.settings = settings;
     }
@@ -44,8 +46,25 @@ public final class NewTopics {
 
     /// Creates a topic because somebody asked for it: the broker's defaults hold.
     CompletableFuture<Outcome> createOnDemand(String name) {
-        return metadata.submitForAll(
-                command(name, BY_DEFAULT, (short) BY_DEFAULT, List.of(), Map.of()));
+        var command = command(name, BY_DEFAULT, (short) BY_DEFAULT, List.of(), Map.of());
+        return policies.createTopic(
+                command, Map.of(), metadata.image(), () -> metadata.submitForAll(command));
+    }
+
+    /// Calls `create` if the policies accept the topic.
+    ///
+    /// @param command the result of [#order] for `topic`
+    CompletableFuture<Outcome> ifPermitted(
+            CreatableTopic topic,
+            CreateTopic command,
+            Supplier<CompletableFuture<Outcome>> create) {
+        return policies.createTopic(command, configsOf(topic), metadata.image(), create);
+    }
+
+    private static Map<String, String> configsOf(CreatableTopic topic) {
+        Map<String, String> configs = new LinkedHashMap<>();
+        topic.configs().forEach(config -> configs.put(config.name(), config.value()));
+        return configs;
     }
 
     /// Checks all of `wish` that the other topics have no part in.
@@ -64,8 +83,7 @@ public final class NewTopics {
             return new Order.Refused(error, message);
         }
         var replicas = ((Assignment.Given) assignment).replicas();
-        Map<String, String> configs = new LinkedHashMap<>();
-        wish.configs().forEach(config -> configs.put(config.name(), config.value()));
+        var configs = configsOf(wish);
         return nullValue(configs)
                 .<Order>map(name ->
                         new Order.Refused(

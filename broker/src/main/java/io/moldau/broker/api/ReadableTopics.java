@@ -1,10 +1,23 @@
 package io.moldau.broker.api;
 
-/// Knows whose records a client may read.
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// Decides which topics a client may fetch from.
 @FunctionalInterface
 public interface ReadableTopics {
-    /// Where nobody asks who may do what.
+    /// Without an authorizer.
     ReadableTopics ALL = (_, _) -> true;
 
     boolean contains(RequestContext client, String topic);
+
+    /// Obtains the decisions that take time, once for each fetch.
+    ///
+    /// @param topics the names of the topics to fetch from
+    /// @return the instance whose [#contains] applies to this fetch
+    default CompletableFuture<ReadableTopics> prepare(
+            RequestContext client, Supplier<Set<String>> topics) {
+        return CompletableFuture.completedFuture(this);
+    }
 }

@@ -30,7 +30,7 @@ public final class RenewDelegationTokenHandler
     public CompletableFuture<RenewDelegationTokenResponseData> handle(
             RequestContext context, RenewDelegationTokenRequestData request) {
         return tokens.change(
-                        context.principal(),
+                        context.basePrincipal(),
                         request.hmac(),
                         token -> renewed(context, request, token))
                 .thenApply(expiry ->
@@ -43,7 +43,7 @@ public final class RenewDelegationTokenHandler
         if (token.hasExpired(tokens.clock().wallMs())) {
             return TokenRequests.Expiry.refused(Errors.DELEGATION_TOKEN_EXPIRED);
         }
-        return token.isRenewedBy(context.principal())
+        return token.isRenewedBy(context.basePrincipal())
                 ? tokens.expireAfter(token, tokens.renewedForMs(request.renewPeriodMs()))
                 : TokenRequests.Expiry.refused(Errors.DELEGATION_TOKEN_OWNER_MISMATCH);
     }

@@ -1,6 +1,8 @@
 package io.moldau.broker.api;
 
 import io.moldau.metadata.Outcome;
+import java.util.Optional;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,13 @@ record Reply(Errors error, @Nullable String message) {
             case Outcome.Refused(var error, var message) -> new Reply(error, message);
             case Outcome.Accepted _ -> OK;
         };
+    }
+
+    /// @param exception empty for success
+    static Reply of(Optional<ApiException> exception) {
+        return exception
+                .map(error -> new Reply(Errors.forException(error), error.getMessage()))
+                .orElse(OK);
     }
 
     boolean isError() {

@@ -37,6 +37,14 @@ public record RequestContext(
         return connection.principal();
     }
 
+    /// The principal as a plain `KafkaPrincipal`. A principal builder may return a subclass, which
+    /// never equals a principal from a request or from the metadata.
+    public KafkaPrincipal basePrincipal() {
+        var principal = principal();
+        return new KafkaPrincipal(
+                principal.getPrincipalType(), principal.getName(), principal.tokenAuthenticated());
+    }
+
     public String listener() {
         return connection.listener();
     }

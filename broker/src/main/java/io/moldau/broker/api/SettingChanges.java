@@ -9,8 +9,10 @@ import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigOp;
 import io.moldau.metadata.MetadataMachine;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -28,12 +30,16 @@ public final class SettingChanges {
     private static final Reply NAMED_TWICE =
             new Reply(Errors.INVALID_REQUEST, "The request names this resource twice.");
 
+    /// Marks the start-up reports that a node keeps among its settings. Clients never see them.
+    private static final String REPORT_PREFIX = "started-with:";
+
     private final MetadataAccess metadata;
     private final Supplier<BrokerConfig> settings;
     private final ConfigTargets targets;
     private final LoggerChanges loggers;
     private final ConfigResource self;
     private final Function<BrokerConfig, Optional<String>> trial;
+    private final Policies policies;
 
     /// @param settings the broker's settings in force
     /// @param trial why this node could not go by other ones; reads files
@@ -42,7 +48,9 @@ public final class SettingChanges {
             MetadataAccess metadata,
             Supplier<BrokerConfig> settings,
             LogLevels levels,
-            Function<BrokerConfig, Optional<String>> trial) {
+            Function<BrokerConfig, Optional<String>> trial,
+            Policies policies) {
+        this.policies = policies;
         this.self = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(self));
         this.trial = trial;
         this.metadata = metadata;
@@ -204,15 +212,37 @@ public final class SettingChanges {
             AlterConfigs command,
             boolean validateOnly) {
         if (!resource.equals(self)) {
-            return apply(command, validateOnly);
+            return applyIfPermitted(command, after, validateOnly);
         }
         var changed = settings.get().changedHere(after);
         return CompletableFuture.supplyAsync(() -> trial.apply(changed), Futures.ASIDE)
                 .thenCompose(refusal ->
                         refusal.isEmpty()
-                                ? apply(command, validateOnly)
+                                ? applyIfPermitted(command, after, validateOnly)
                                 : CompletableFuture.completedFuture(
                                         new Reply(Errors.INVALID_REQUEST, refusal.get())));
+    }
+
+    /// As in Kafka, the policy receives the entries that the request names and whose value changes,
+    /// and for a broker all that it names.
+    private CompletableFuture<Reply> applyIfPermitted(
+            AlterConfigs command, Map<String, String> after, boolean validateOnly) {
+        var resource = command.resource();
+        var before = metadata.image().configs(resource);
+        Map<String, String> changed = new HashMap<>();
+        for (var change : command.changes()) {
+            var name = change.name();
+            if (!name.startsWith(REPORT_PREFIX)
+                    && (resource.type() == ConfigResource.Type.BROKER
+                            || !Objects.equals(before.get(name), after.get(name)))) {
+                changed.put(name, after.get(name));
+            }
+        }
+        return policies.validateConfigs(resource, changed)
+                .thenCompose(reply ->
+                        reply.isError()
+                                ? CompletableFuture.completedFuture(reply)
+                                : apply(command, validateOnly));
     }
 
     private CompletableFuture<Reply> apply(AlterConfigs command, boolean validateOnly) {

@@ -1,39 +1,105 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.access.AclValidation;
 import io.moldau.broker.access.Authorizer;
 import io.moldau.broker.access.Denials;
+import io.moldau.broker.access.HostPatternSupport;
+import io.moldau.broker.access.PluginAuthorizer;
+import io.moldau.broker.api.AccessControl;
+import io.moldau.broker.api.AclStore;
+import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.ReadableTopics;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.guard.AccessGuard;
+import io.moldau.broker.guard.Guard;
+import io.moldau.broker.guard.PluginGuard;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.quorum.MetadataQuorum;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The access control that the settings ask for, if they do. Without it nothing stands between a
 /// request and its handler.
 final class AccessWiring {
     private static final String USER = KafkaPrincipal.USER_TYPE + ":";
 
-    private final Denials denials;
-    private final Optional<AccessGuard> guard;
+    private static final Logger LOGGER = LoggerFactory.getLogger(AccessWiring.class);
+    private static final int LOGGED_ACLS_MAX = 20;
 
-    AccessWiring(ConfigService settings, Supplier<ClusterImage> image, Clock clock) {
+    private final Denials denials;
+    private final Optional<Guard> guard;
+    private final AclStore acls;
+
+    /// @param plugin the authorizer plug-in, if the settings name one
+    AccessWiring(
+            ConfigService settings,
+            MetadataQuorum quorum,
+            MetadataAccess metadata,
+            Optional<PluginAuthorizer> plugin,
+            Clock clock) {
         denials = new Denials(clock);
-        guard =
-                settings.current()
-                        .find("authorizer.class.name")
-                        .map(_ ->
-                                new AccessGuard(
-                                        authorizer(settings, image),
-                                        denials,
-                                        image,
-                                        () ->
-                                                settings.current()
-                                                        .getBoolean("auto.create.topics.enable")));
+        var config = settings.current();
+        BooleanSupplier createsTopics =
+                () -> settings.current().getBoolean("auto.create.topics.enable");
+        boolean isEnforced = config.find(Authorizers.SETTING).isPresent();
+        if (plugin.isPresent()) {
+            var protocols =
+                    config.listeners().stream()
+                            .collect(
+                                    Collectors.toMap(
+                                            ListenerSpec::name, ListenerSpec::securityProtocol));
+            var pluginGuard =
+                    new PluginGuard(plugin.get(), protocols, denials, quorum::image, createsTopics);
+            guard = Optional.of(pluginGuard);
+            acls = pluginGuard.acls();
+            logUnusedAcls(quorum.image());
+        } else if (isEnforced) {
+            guard =
+                    Optional.of(
+                            new AccessGuard(
+                                    authorizer(settings, quorum::image),
+                                    denials,
+                                    quorum::image,
+                                    createsTopics));
+            acls = new AccessControl(metadata, config.nodeId(), true);
+            logIneffectiveAcls(quorum.image());
+        } else {
+            guard = Optional.empty();
+            acls = new AccessControl(metadata, config.nodeId(), false);
+        }
+        if (isEnforced) {
+            quorum.onPublished(new HostPatternSupport(config.nodeId(), quorum));
+        }
+    }
+
+    private static void logUnusedAcls(ClusterImage image) {
+        if (!image.accessRules().isEmpty()) {
+            LOGGER.atWarn()
+                    .log(
+                            "the ACLs in the cluster's metadata do not apply on this node: its authorizer plug-in decides");
+        }
+    }
+
+    /// Older versions accepted these ACLs.
+    private static void logIneffectiveAcls(ClusterImage image) {
+        image.accessRules().inOrder().stream()
+                .filter(acl -> AclValidation.problem(acl).isPresent())
+                .limit(LOGGED_ACLS_MAX)
+                .forEach(acl ->
+                        LOGGER.atWarn()
+                                .addKeyValue("acl", acl)
+                                .addKeyValue("reason", AclValidation.problem(acl).orElseThrow())
+                                .log("stored ACL has no effect"));
     }
 
     private static Authorizer authorizer(ConfigService settings, Supplier<ClusterImage> image) {
@@ -52,12 +118,12 @@ final class AccessWiring {
         return user != null && user.admin();
     }
 
-    boolean isEnforced() {
-        return guard.isPresent();
+    AclStore acls() {
+        return acls;
     }
 
     ReadableTopics readableTopics() {
-        return guard.map(AccessGuard::readableTopics).orElse(ReadableTopics.ALL);
+        return guard.map(Guard::readableTopics).orElse(ReadableTopics.ALL);
     }
 
     List<RequestHandler<?, ?>> inFrontOf(List<RequestHandler<?, ?>> handlers) {

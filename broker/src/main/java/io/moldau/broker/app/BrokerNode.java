@@ -54,6 +54,7 @@ public final class BrokerNode implements AutoCloseable {
     private MetadataQuorum quorum;
     private ClusterDuties duties;
     private Endpoint endpoint;
+    private AccessPlugins accessPlugins;
 
     private BrokerNode(BrokerConfig config, Clock clock) {
         this.config = config;
@@ -75,6 +76,7 @@ public final class BrokerNode implements AutoCloseable {
         try {
             node.open(answers);
             FirstUsers.ensure(node.quorum, users);
+            node.accessPlugins.start(node.config, node.clusterId(), node.listeners());
             return node;
         } catch (QuorumStartException e) {
             node.close();
@@ -92,6 +94,7 @@ public final class BrokerNode implements AutoCloseable {
         // First of all: nothing else has to be opened to learn that a certificate is not fit.
         boolean isKnown = ClusterPart.isKnown(config);
         var security = opened(ClientSecurity.open(config, () -> quorum.image(), isKnown, clock));
+        accessPlugins = opened(new AccessPlugins(config));
         var directories = DataDirectories.open(config, clock);
         opened.push(directories);
         boolean clean =
@@ -145,7 +148,8 @@ public final class BrokerNode implements AutoCloseable {
                         transactions,
                         duties.visibility(),
                         new QuorumVoters(cluster),
-                        security);
+                        security,
+                        accessPlugins);
         if (quorum.image().brokers().isEmpty()) {
             quorum.submit(settings.founding()).join();
         }

@@ -1,7 +1,6 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.access.Denials;
-import io.moldau.broker.api.AccessControl;
 import io.moldau.broker.api.AddOffsetsToTxnHandler;
 import io.moldau.broker.api.AddPartitionsToTxnHandler;
 import io.moldau.broker.api.AddRaftVoterHandler;
@@ -60,6 +59,7 @@ import io.moldau.broker.api.OffsetCommitHandler;
 import io.moldau.broker.api.OffsetDeleteHandler;
 import io.moldau.broker.api.OffsetFetchHandler;
 import io.moldau.broker.api.OffsetForLeaderEpochHandler;
+import io.moldau.broker.api.Policies;
 import io.moldau.broker.api.ProduceHandler;
 import io.moldau.broker.api.ProducerIds;
 import io.moldau.broker.api.PushTelemetryHandler;
@@ -107,6 +107,7 @@ final class Handlers {
     private final CoordinatorTopic transactionsTopic;
     private final TransactionCoordinator transactions;
     private final AccessWiring access;
+    private final Policies policies;
     private final ClientSecurity security;
     private final ClientTelemetry telemetry;
 
@@ -119,7 +120,8 @@ final class Handlers {
             TransactionCoordinator transactions,
             Visibility visibility,
             VoterChanges voters,
-            ClientSecurity security) {
+            ClientSecurity security,
+            AccessPlugins plugins) {
         this.config = config;
         this.clock = clock;
         this.quorum = quorum;
@@ -131,11 +133,14 @@ final class Handlers {
         this.addresses = NodeAddresses.advertisedTo(partitions.nodeId());
         this.store = quorum;
         this.metadata = new MetadataAccess(quorum, visibility);
-        this.access = new AccessWiring(config, quorum::image, clock);
+        plugins.configure(config.current());
+        this.access = new AccessWiring(config, quorum, metadata, plugins.authorizer(), clock);
+        this.policies = plugins.policies();
         this.telemetry = new ClientTelemetry(clock, config.current().getInt("telemetry.max.bytes"));
         quorum.follow(telemetry::start, telemetry);
-        this.groupsTopic = CoordinatorTopic.ofGroups(metadata, config::current);
-        this.transactionsTopic = CoordinatorTopic.ofTransactions(metadata, config::current);
+        this.groupsTopic = CoordinatorTopic.ofGroups(metadata, config::current, policies);
+        this.transactionsTopic =
+                CoordinatorTopic.ofTransactions(metadata, config::current, policies);
     }
 
     RequestRouter router() {
@@ -171,7 +176,7 @@ final class Handlers {
     }
 
     private List<RequestHandler<?, ?>> accessHandlers() {
-        var control = new AccessControl(metadata, access.isEnforced());
+        var control = access.acls();
         return List.of(
                 new DescribeAclsHandler(control),
                 new CreateAclsHandler(control),
@@ -209,12 +214,15 @@ final class Handlers {
     }
 
     private List<RequestHandler<?, ?>> topicHandlers() {
-        var newTopics = new NewTopics(metadata, config::current);
+        var newTopics = new NewTopics(metadata, config::current, policies);
         return List.of(
                 new MetadataHandler(
                         metadata, addresses, newTopics, List.of(groupsTopic, transactionsTopic)),
                 new DescribeClusterHandler(metadata, addresses),
-                new DescribeTopicPartitionsHandler(metadata, addresses),
+                new DescribeTopicPartitionsHandler(
+                        metadata,
+                        addresses,
+                        config.current().getInt("max.request.partition.size.limit")),
                 new CreateTopicsHandler(metadata, newTopics, config::current),
                 new DeleteTopicsHandler(metadata, config::current),
                 new CreatePartitionsHandler(metadata));
@@ -224,7 +232,12 @@ final class Handlers {
         var levels = LogLevels.ofThisProcess();
         var changes =
                 new SettingChanges(
-                        partitions.nodeId(), metadata, config::current, levels, security::refusal);
+                        partitions.nodeId(),
+                        metadata,
+                        config::current,
+                        levels,
+                        security::refusal,
+                        policies);
         return List.of(
                 new DescribeConfigsHandler(
                         partitions.nodeId(),

@@ -1,33 +1,65 @@
 package io.moldau.broker.config;
 
+import static io.moldau.broker.config.Setting.ofInt;
 import static io.moldau.broker.config.Setting.ofType;
+import static io.moldau.broker.config.Setting.unset;
 
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Who may do what.
+/// Authorization, policies and limits on requests.
 final class AccessSettings {
     static final List<Setting> ALL =
             List.of(
                     ofType(
-                                    "authorizer.class.name",
-                                    ConfigDef.Type.STRING,
-                                    "",
-                                    "Has every request checked against the rules of access (ACLs)."
-                                            + " Each of Kafka's own authorizers means the same;"
-                                            + " empty means that everybody may do everything.")
-                            .allowing(Authorizers.NAMES),
+                            Authorizers.SETTING,
+                            ConfigDef.Type.STRING,
+                            "",
+                            "The authorizer of all requests. The names of Kafka's own authorizers"
+                                    + " select the built-in one, which enforces the cluster's ACLs;"
+                                    + " any other name is loaded as a plug-in. If empty, every"
+                                    + " request is allowed."),
                     ofType(
                             "super.users",
                             ConfigDef.Type.STRING,
                             "",
-                            "Who may do everything, whatever the rules say, as User:NAME separated"
-                                    + " by semicolons."),
+                            "Principals that ACLs do not apply to, as User:NAME separated by"
+                                    + " semicolons."),
                     ofType(
                             "allow.everyone.if.no.acl.found",
                             ConfigDef.Type.BOOLEAN,
                             false,
-                            "Whether what no rule speaks of is open to everybody, and not closed."));
+                            "Whether a resource without ACLs is open to all clients."),
+                    unset(
+                            "early.start.listeners",
+                            ConfigDef.Type.LIST,
+                            "Listeners that an authorizer plug-in is asked to serve before it has"
+                                    + " loaded its data; the controller listeners if not set. The"
+                                    + " built-in authorizer loads its ACLs before any listener"
+                                    + " opens."),
+                    unset(
+                            "create.topic.policy.class.name",
+                            ConfigDef.Type.STRING,
+                            "A CreateTopicPolicy plug-in that validates every new topic, including"
+                                    + " automatically created and internal topics."),
+                    unset(
+                            "alter.config.policy.class.name",
+                            ConfigDef.Type.STRING,
+                            "An AlterConfigPolicy plug-in that validates every configuration change"
+                                    + " and the configuration of every new topic."),
+                    ofInt(
+                                    "access.plugin.timeout.ms",
+                                    10_000,
+                                    "The time limit for one call of an authorizer or policy plug-in."
+                                            + " The request is rejected when it is exceeded.")
+                            .allowing(Range.atLeast(1)),
+                    ofInt(
+                                    "max.request.partition.size.limit",
+                                    2000,
+                                    "The maximum number of partitions in one DescribeTopicPartitions"
+                                            + " response.")
+                            .allowing(Range.atLeast(1)));
 
     private AccessSettings() {}
 }

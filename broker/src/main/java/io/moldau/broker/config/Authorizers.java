@@ -1,35 +1,27 @@
 package io.moldau.broker.config;
 
+import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
 
-/// What people have in `authorizer.class.name`: Kafka's authorizer, and those of its ZooKeeper
-/// days. Whoever asks for another one must not get a broker that goes by other rules, or by none.
-final class Authorizers implements ConfigDef.Validator {
-    static final Authorizers NAMES = new Authorizers();
+/// Interprets `authorizer.class.name`. The names of Kafka's own authorizers, including those for
+/// ZooKeeper, select the built-in authorizer; every other name selects a plug-in.
+public final class Authorizers {
+    public static final String SETTING = "authorizer.class.name";
 
-    private static final String STANDARD =
-            "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-    private static final Set<String> ALL =
+    private static final Set<String> BUILT_IN =
             Set.of(
-                    "",
-                    STANDARD,
+                    "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                     "kafka.security.authorizer.AclAuthorizer",
                     "kafka.security.auth.SimpleAclAuthorizer");
 
     private Authorizers() {}
 
-    @Override
-    public void ensureValid(String name, Object value) {
-        if (value != null && !ALL.contains(value.toString())) {
-            throw new ConfigException(
-                    name, value, "Classes cannot be plugged in, only Kafka's own are understood");
-        }
+    public static boolean isPlugin(String className) {
+        return !className.isBlank() && !BUILT_IN.contains(className.strip());
     }
 
-    @Override
-    public String toString() {
-        return STANDARD;
+    /// The class of the authorizer plug-in; empty without an authorizer or with the built-in one.
+    public static Optional<String> plugin(BrokerConfig config) {
+        return config.find(SETTING).filter(Authorizers::isPlugin);
     }
 }

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// Stands in front of the handlers and lets through what the rules of access allow.
-public final class AccessGuard {
+/// Authorizes requests with the built-in authorizer, on the connection's event loop.
+public final class AccessGuard implements Guard {
     private final Permissions permissions;
     private final Supplier<ClusterImage> image;
     private final RequestNeeds needs;
@@ -25,27 +25,22 @@ public final class AccessGuard {
             Denials denials,
             Supplier<ClusterImage> image,
             BooleanSupplier createsTopics) {
-        this.permissions = new Permissions(authorizer, denials);
+        this.permissions = new BuiltInPermissions(authorizer, denials);
         this.image = image;
         this.needs = new RequestNeeds(createsTopics);
     }
 
-    /// The same handlers, each behind its row of the table.
+    @Override
     public List<RequestHandler<?, ?>> inFrontOf(Collection<RequestHandler<?, ?>> handlers) {
         return handlers.stream().<RequestHandler<?, ?>>map(this::guarded).toList();
     }
 
-    @SuppressWarnings("unchecked") // The row of a key is about the classes of its schema.
     private <Q extends ApiMessage, S extends ApiMessage> RequestHandler<Q, S> guarded(
             RequestHandler<Q, S> handler) {
-        var check = (Check<Q, S>) needs.of(handler.key());
-        if (check == null) {
-            throw new IllegalStateException("nobody has said what " + handler.key() + " needs");
-        }
-        return new GuardedHandler<>(handler, check, permissions, image);
+        return new GuardedHandler<>(handler, needs.of(handler), permissions, image);
     }
 
-    /// For fetches, whose topics are in their session and not in the request.
+    @Override
     public ReadableTopics readableTopics() {
         return (client, topic) ->
                 permissions.allow(client, AclOperation.READ, Resource.topic(topic));

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The words in which [RequestNeeds] is written.
 final class Checks {
+    private static final Check<?, ?> NOTHING = (_, request, next) -> next.apply(request);
+
     private Checks() {}
 
     /// Finds the resource that a part of a request is about; null where nothing is needed for it.
@@ -73,8 +75,13 @@ final class Checks {
     }
 
     /// Anybody may ask.
+    @SuppressWarnings("unchecked") // It passes on a request of any class.
     static <Q extends ApiMessage, S extends ApiMessage> Check<Q, S> nothing() {
-        return (_, request, next) -> next.apply(request);
+        return (Check<Q, S>) NOTHING;
+    }
+
+    static boolean isNothing(Check<?, ?> check) {
+        return check.equals(NOTHING);
     }
 
     /// All have to hold, in their order.
@@ -158,6 +165,7 @@ final class Checks {
 
     private static <I> Set<Resource> denied(
             Call<?, ?> call, AclOperation operation, Collection<I> parts, Named<I> named) {
+        call.permissions().prepare(operation, parts, part -> named.of(call, part), true);
         Set<Resource> denied = Set.of();
         for (var part : parts) {
             var resource = named.of(call, part);
@@ -193,6 +201,12 @@ final class Checks {
         return (call, request, next) ->
                 next.apply(request)
                         .thenApply(answer -> {
+                            call.permissions()
+                                    .prepare(
+                                            operation,
+                                            answered.apply(answer),
+                                            part -> named.of(call, part),
+                                            false);
                             if (answered.apply(answer).stream()
                                     .allMatch(part -> isShown(call, operation, named, part))) {
                                 return answer;

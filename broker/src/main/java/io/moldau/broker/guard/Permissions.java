@@ -1,47 +1,40 @@
 package io.moldau.broker.guard;
 
-import io.moldau.broker.access.Authorizer;
-import io.moldau.broker.access.Denials;
 import io.moldau.broker.access.Question;
 import io.moldau.broker.access.Resource;
 import io.moldau.broker.api.RequestContext;
+import java.util.Collection;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
-/// What clients may do, asked in the name of one request.
-final class Permissions {
-    private final Authorizer authorizer;
-    private final Denials denials;
+/// The authorizer as the checks of [RequestNeeds] call it.
+interface Permissions {
+    /// Whether the client may do what it requested. A denial is recorded for the operator.
+    boolean allow(RequestContext client, AclOperation operation, Resource resource);
 
-    Permissions(Authorizer authorizer, Denials denials) {
-        this.authorizer = authorizer;
-        this.denials = denials;
-    }
+    /// Like [#allow], where a denial does not reject anything that was requested.
+    boolean wouldAllow(RequestContext client, AclOperation operation, Resource resource);
 
-    /// Whether the client may do what it asked for. A no is remembered for the operator.
-    boolean allow(RequestContext client, AclOperation operation, Resource resource) {
-        var question = question(client, operation, resource);
-        var verdict = authorizer.verdict(question);
-        if (!verdict.isAllowed() && !resource.equals(Resource.NAMELESS_TOPIC)) {
-            denials.add(question, verdict, client.apiKey(), client.clientId());
-        }
-        return verdict.isAllowed();
-    }
+    /// Whether the client may perform the operation on any resource of the type.
+    boolean wouldAllowSome(RequestContext client, AclOperation operation, ResourceType type);
 
-    /// The same where a no takes nothing away that was asked for.
-    boolean wouldAllow(RequestContext client, AclOperation operation, Resource resource) {
-        return authorizer.allows(question(client, operation, resource));
-    }
+    /// Announces the resources that are checked next, so that a plug-in decides them in one call.
+    ///
+    /// @param resource null for a part that needs no check
+    /// @param isRequested whether a denial rejects something that was requested
+    default <I> void prepare(
+            AclOperation operation,
+            Collection<I> parts,
+            Function<I, @Nullable Resource> resource,
+            boolean isRequested) {}
 
-    /// Whether the client may do it to anything of the type.
-    boolean wouldAllowSome(RequestContext client, AclOperation operation, ResourceType type) {
-        return authorizer.allowsSome(question(client, operation, new Resource(type, "")));
-    }
-
-    private static Question question(
-            RequestContext client, AclOperation operation, Resource resource) {
+    static Question question(RequestContext client, AclOperation operation, Resource resource) {
+        // Not toString(), which a principal builder's subclass may override.
+        var principal = client.principal();
         return new Question(
-                client.principal().getPrincipalType() + ":" + client.principal().getName(),
+                principal.getPrincipalType() + ":" + principal.getName(),
                 client.connection().clientAddress().getAddress().getHostAddress(),
                 operation,
                 resource);

@@ -20,6 +20,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
+import io.moldau.broker.api.RequestHandler;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -59,7 +60,6 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.jspecify.annotations.Nullable;
 
 /// Which operation on which resource each request needs: one row for each API key, to be held
 /// beside the table "Operations and Resources on Protocols" of Kafka's documentation.
@@ -84,9 +84,14 @@ final class RequestNeeds {
         rows.put(key, check);
     }
 
-    /// Null for a request that nobody has thought about yet.
-    @Nullable Check<?, ?> of(ApiKeys key) {
-        return rows.get(key);
+    /// @throws IllegalStateException if the table has no row for the handler's API key
+    @SuppressWarnings("unchecked") // The row of a key uses the classes of its schema.
+    <Q extends ApiMessage, S extends ApiMessage> Check<Q, S> of(RequestHandler<Q, S> handler) {
+        var check = (Check<Q, S>) rows.get(handler.key());
+        if (check == null) {
+            throw new IllegalStateException("no authorization is defined for " + handler.key());
+        }
+        return check;
     }
 
     private void records() {

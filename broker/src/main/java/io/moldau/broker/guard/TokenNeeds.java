@@ -25,7 +25,7 @@ final class TokenNeeds {
         return needs(
                 AclOperation.CREATE_TOKENS,
                 (call, request) -> {
-                    var requester = call.client().principal();
+                    var requester = call.client().basePrincipal();
                     var owner = CreateDelegationTokenHandler.owner(request, requester);
                     return owner.equals(requester) || !TokenRequests.mayAsk(requester)
                             ? null
@@ -51,7 +51,7 @@ final class TokenNeeds {
     private static boolean isShown(Call<?, ?> call, String id) {
         var token = call.image().tokens().get(id);
         return token != null
-                && (token.concerns(call.client().principal())
+                && (token.concerns(call.client().basePrincipal())
                         || call.might(
                                 AclOperation.DESCRIBE,
                                 new Resource(ResourceType.DELEGATION_TOKEN, id))

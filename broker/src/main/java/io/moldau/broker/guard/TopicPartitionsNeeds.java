@@ -6,6 +6,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
 import io.moldau.broker.access.Resource;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
@@ -28,17 +29,40 @@ final class TopicPartitionsNeeds {
         return (call, request, next) -> {
             if (!request.topics().isEmpty()) {
                 return OperationBits.ofDescribedTopics()
-                        .apply(call, request, rest -> NAMED.apply(call, rest, next));
+                        .apply(
+                                call,
+                                request,
+                                rest ->
+                                        NAMED.apply(
+                                                call, rest, allowed -> describe(allowed, next)));
             }
             var named = Checks.copy(request);
+            call.permissions()
+                    .prepare(
+                            DESCRIBE,
+                            call.image().topics(),
+                            topic -> Resource.topic(topic.name()),
+                            false);
             for (var topic : call.image().topics()) {
                 if (call.might(DESCRIBE, Resource.topic(topic.name()))) {
                     named.topics().add(new TopicRequest().setName(topic.name()));
                 }
             }
-            return named.topics().isEmpty()
-                    ? CompletableFuture.completedFuture(new DescribeTopicPartitionsResponseData())
-                    : OperationBits.ofDescribedTopics().apply(call, named, next);
+            return OperationBits.ofDescribedTopics()
+                    .apply(call, named, allowed -> describe(allowed, next));
         };
+    }
+
+    /// The handler must not receive a request whose topics were all denied: an empty list means all
+    /// topics.
+    private static CompletableFuture<DescribeTopicPartitionsResponseData> describe(
+            DescribeTopicPartitionsRequestData allowed,
+            Function<
+                            DescribeTopicPartitionsRequestData,
+                            CompletableFuture<DescribeTopicPartitionsResponseData>>
+                    next) {
+        return allowed.topics().isEmpty()
+                ? CompletableFuture.completedFuture(new DescribeTopicPartitionsResponseData())
+                : next.apply(allowed);
     }
 }

@@ -4,13 +4,21 @@ import static io.moldau.broker.api.AdminRig.call;
 import static io.moldau.broker.api.AdminRig.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.access.HostPatternSupport;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.Outcome;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
@@ -19,10 +27,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AclHandlersTest {
     private final AdminRig rig = new AdminRig();
-    private final AccessControl access = new AccessControl(rig.metadata, true);
+    private final AccessControl access = new AccessControl(rig.metadata, AdminRig.NODE, true);
 
     private void clusterKeepsRules() {
         var _ =
@@ -34,7 +45,7 @@ class AclHandlersTest {
     /// As Kafka 4.3.1 does without an authorizer.
     @Test
     void whoeverAsksForAccessControlListsHearsThatThereAreNone() {
-        var open = new AccessControl(rig.metadata, false);
+        var open = new AccessControl(rig.metadata, AdminRig.NODE, false);
         for (int version = 1; version <= 3; version++) {
             var described =
                     call(new DescribeAclsHandler(open), version, new DescribeAclsRequestData());
@@ -76,6 +87,95 @@ class AclHandlersTest {
                 .singleElement()
                 .matches(topic -> topic.resourceName().equals("orders"))
                 .matches(topic -> topic.acls().getFirst().principal().equals("User:b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "User:a, localhost, LITERAL, orders, matches no client",
+        "User:a, '', LITERAL, orders, matches no client",
+        "User:a, 10.0.0.0/33, LITERAL, orders, matches no client",
+        "Group:*, *, LITERAL, orders, not a wildcard",
+        "*:*, *, LITERAL, orders, matches no client",
+        ":a, *, LITERAL, orders, matches no client",
+        "' User:a', *, LITERAL, orders, matches no client",
+        "User:a, *, PREFIXED, *, not a wildcard",
+        "User:a, *, LITERAL, orders-*, matches no topic"
+    })
+    void anAclThatCannotMatchIsRejected(
+            String principal, String host, PatternType type, String topic, String cause) {
+        clusterKeepsRules();
+
+        var result =
+                create(
+                        rule("a")
+                                .setPrincipal(principal)
+                                .setHost(host)
+                                .setResourcePatternType(type.code())
+                                .setResourceName(topic));
+
+        assertThat(error(result.errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(result.errorMessage()).contains(cause);
+        assertThat(described()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"User:*", "Group:ops", "User:CN=a b,O=c", "User:arn:aws:iam::1:role/x"})
+    void everyFormOfPrincipalIsAccepted(String principal) {
+        clusterKeepsRules();
+
+        assertThat(error(create(rule("a").setPrincipal(principal)).errorCode()))
+                .isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aCidrRangeIsRejectedWhileANodeWouldIgnoreIt() throws Exception {
+        clusterKeepsRules();
+        var node2 = new ConfigResource(ConfigResource.Type.BROKER, "2");
+        var authorizer =
+                MetadataCommand.ConfigChange.set("started-with:authorizer.class.name", "any");
+        var beforeJoin = rig.image();
+        rig.store
+                .withNode(2)
+                .submit(new MetadataCommand.AlterConfigs(node2, List.of(authorizer), false))
+                .join();
+
+        var onOlder = create(rule("a").setHost("10.0.0.0/8"));
+
+        assertThat(error(onOlder.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
+        assertThat(onOlder.errorMessage()).contains("[2]");
+        assertThat(error(create(rule("a").setHost("10.0.0.1")).errorCode())).isEqualTo(Errors.NONE);
+
+        // Node 2 runs this version.
+        var recorded = new CompletableFuture<Void>();
+        rig.store.onPublished((_, _) -> recorded.complete(null));
+        new HostPatternSupport(2, rig.store).published(beforeJoin, rig.image());
+        recorded.get(30, TimeUnit.SECONDS);
+
+        assertThat(error(create(rule("a").setHost("10.0.0.0/8")).errorCode()))
+                .isEqualTo(Errors.NONE);
+
+        // Node 2 is rolled back: it registers again and records nothing.
+        var node = rig.image().node(2);
+        rig.store.fence(2);
+        var again =
+                new MetadataCommand.RegisterNode(
+                        2,
+                        Uuid.randomUuid(),
+                        node.directoryId(),
+                        node.endpoints(),
+                        node.clusterAddress(),
+                        null,
+                        node.featureLevel(),
+                        node.nodeEpoch(),
+                        true);
+        assertThat(rig.store.submit(again).join()).isInstanceOf(Outcome.NodeRegistered.class);
+
+        assertThat(error(create(rule("a").setHost("::1")).errorCode()))
+                .isEqualTo(Errors.UNSUPPORTED_VERSION);
+    }
+
+    private AclCreationResult create(AclCreation acl) {
+        return call(new CreateAclsHandler(access), 3, creations(acl)).results().getFirst();
     }
 
     @Test

@@ -57,7 +57,7 @@ final class AdminRig {
 
     static CoordinatorTopic offsetsTopic(MetadataAccess metadata, int replicationFactor) {
         var rig = new AdminRig("offsets.topic.replication.factor", "" + replicationFactor);
-        return CoordinatorTopic.ofGroups(metadata, rig::config);
+        return CoordinatorTopic.ofGroups(metadata, rig::config, Policies.NONE);
     }
 
     /// @param settings names and values in turn
@@ -85,11 +85,11 @@ final class AdminRig {
     }
 
     NewTopics newTopics() {
-        return new NewTopics(metadata, this::config);
+        return new NewTopics(metadata, this::config, Policies.NONE);
     }
 
     MetadataHandler metadataHandler() {
-        var offsetsTopic = CoordinatorTopic.ofGroups(metadata, this::config);
+        var offsetsTopic = CoordinatorTopic.ofGroups(metadata, this::config, Policies.NONE);
         return new MetadataHandler(metadata, addresses, newTopics(), List.of(offsetsTopic));
     }
 
@@ -98,7 +98,8 @@ final class AdminRig {
     }
 
     SettingChanges settingChanges() {
-        return new SettingChanges(NODE, metadata, this::config, levels, _ -> Optional.empty());
+        return new SettingChanges(
+                NODE, metadata, this::config, levels, _ -> Optional.empty(), Policies.NONE);
     }
 
     DescribeConfigsHandler describeConfigs() {

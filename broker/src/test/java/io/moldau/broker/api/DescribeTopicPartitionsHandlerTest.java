@@ -4,6 +4,11 @@ import static io.moldau.broker.api.AdminRig.call;
 import static io.moldau.broker.api.AdminRig.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.access.Authorizer;
+import io.moldau.broker.access.Denials;
+import io.moldau.broker.guard.AccessGuard;
+import io.moldau.env.Clock;
+import io.moldau.metadata.AccessRules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DescribeTopicPartitionsHandlerTest {
     private final AdminRig rig = new AdminRig();
     private final DescribeTopicPartitionsHandler handler =
-            new DescribeTopicPartitionsHandler(rig.metadata, rig.addresses);
+            new DescribeTopicPartitionsHandler(rig.metadata, rig.addresses, 2000);
 
     @BeforeEach
     void createTopics() {
@@ -41,6 +46,42 @@ class DescribeTopicPartitionsHandlerTest {
         assertThat(partitions(all)).containsExactly("a-0", "a-1", "b-0", "b-1", "b-2", "c-0");
         assertThat(partitions(some)).containsExactly("a-0", "a-1", "c-0");
         assertThat(all.nextCursor()).isNull();
+    }
+
+    @Test
+    void theBrokerLimitsThePage() {
+        var limited = new DescribeTopicPartitionsHandler(rig.metadata, rig.addresses, 3);
+
+        var page = AdminRig.call(limited, 0, new DescribeTopicPartitionsRequestData());
+
+        assertThat(partitions(page)).containsExactly("a-0", "a-1", "b-0");
+        assertThat(page.nextCursor().partitionIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void aRequestForOnlyDeniedTopicsDoesNotReturnAllTopics() {
+        var guard =
+                new AccessGuard(
+                        new Authorizer(() -> AccessRules.EMPTY, _ -> false, false),
+                        new Denials(Clock.system()),
+                        rig::image,
+                        () -> false);
+        @SuppressWarnings("unchecked")
+        var guarded =
+                (RequestHandler<
+                                DescribeTopicPartitionsRequestData,
+                                DescribeTopicPartitionsResponseData>)
+                        guard.inFrontOf(List.of(handler)).getFirst();
+        var request = new DescribeTopicPartitionsRequestData();
+        request.topics().add(new DescribeTopicPartitionsRequestData.TopicRequest().setName("a"));
+
+        var response =
+                guarded.handle(new TestConnection().context(handler.key(), 0), request).join();
+
+        assertThat(response.topics())
+                .singleElement()
+                .matches(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                .matches(topic -> topic.partitions().isEmpty());
     }
 
     @ParameterizedTest

@@ -124,7 +124,7 @@ class GroupHandlersTest {
         // given
         var rig = new AdminRig();
         rig.store.loseMajority();
-        var topics = CoordinatorTopic.ofGroups(rig.metadata, rig::config);
+        var topics = CoordinatorTopic.ofGroups(rig.metadata, rig::config, Policies.NONE);
         var handler = new FindCoordinatorHandler(rig.metadata, topics, topics, rig.addresses);
 
         // when
@@ -268,8 +268,9 @@ class GroupHandlersTest {
         var handler =
                 new FindCoordinatorHandler(
                         metadata(fresh),
-                        CoordinatorTopic.ofGroups(metadata(fresh), rig::config),
-                        CoordinatorTopic.ofTransactions(metadata(fresh), rig::config),
+                        CoordinatorTopic.ofGroups(metadata(fresh), rig::config, Policies.NONE),
+                        CoordinatorTopic.ofTransactions(
+                                metadata(fresh), rig::config, Policies.NONE),
                         NodeAddresses.advertisedTo(1));
 
         // when

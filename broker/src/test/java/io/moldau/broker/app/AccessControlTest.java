@@ -183,6 +183,17 @@ class AccessControlTest {
     }
 
     @Test
+    void describingOnlyDeniedTopicsDisclosesNoTopic() throws Exception {
+        topics("hidden-a", "hidden-b");
+
+        try (var admin = Admin.create(anybody())) {
+            assertThatThrownBy(
+                            () -> admin.describeTopics(List.of("hidden-a")).allTopicNames().get())
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
+        }
+    }
+
+    @Test
     void onlyWhoMayAlterTheClusterChangesTheRules() throws Exception {
         try (var admin = Admin.create(anybody())) {
             var everything = List.of(allowed(AclOperation.ALL, ResourceType.TOPIC, "a"));

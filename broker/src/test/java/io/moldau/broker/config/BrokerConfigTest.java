@@ -98,13 +98,6 @@ class BrokerConfigTest {
     }
 
     @Test
-    void refusesToServeWithoutTheAccessControlThatWasAskedFor() {
-        assertThatThrownBy(() -> load("authorizer.class.name=com.example.OurAuthorizer"))
-                .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContaining("only Kafka's own are understood");
-    }
-
-    @Test
     void refusesASessionTimeoutRangeThatIsEmpty() {
         assertThatThrownBy(() -> load("group.max.session.timeout.ms=5000"))
                 .isInstanceOf(InvalidSettingException.class)

@@ -1,0 +1,219 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.access.PluginAuthorizer;
+import io.moldau.broker.access.PluginExecutor;
+import io.moldau.broker.api.Policies;
+import io.moldau.broker.config.Authorizers;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.Plugins;
+import io.moldau.broker.net.BoundListener;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.Configurable;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.internals.Plugin;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
+import org.apache.kafka.server.policy.AlterConfigPolicy;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The life cycle of the authorizer and policy plug-ins: create, configure, start and close.
+///
+/// They are created before the data directories are opened, configured when the node id is known,
+/// and the authorizer is started when the listeners are bound.
+final class AccessPlugins implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(AccessPlugins.class);
+    private static final long LOG_INTERVAL_MS = 10_000;
+
+    /// Kafka calls an authorizer from its request threads, of which it has eight by default.
+    private static final int AUTHORIZER_THREADS = 8;
+
+    /// Kafka calls a policy from one thread, so a policy need not be thread-safe.
+    private static final int POLICY_THREADS = 1;
+
+    private final Plugins plugins;
+    private final long timeoutMs;
+    private final @Nullable Authorizer authorizerPlugin;
+    private final @Nullable CreateTopicPolicy topicPolicy;
+    private final @Nullable AlterConfigPolicy configPolicy;
+    private final List<AutoCloseable> configured = new ArrayList<>();
+    private final List<PluginExecutor> executors = new ArrayList<>();
+    private @Nullable PluginAuthorizer authorizer;
+    private Policies policies = Policies.NONE;
+
+    /// @throws InvalidSettingException if a setting is invalid or a plug-in cannot be created
+    AccessPlugins(BrokerConfig config) {
+        AccessCheck.validate(config);
+        plugins = config.plugins();
+        timeoutMs = config.getInt("access.plugin.timeout.ms");
+        authorizerPlugin =
+                Authorizers.plugin(config)
+                        .map(name -> plugins.create(Authorizers.SETTING, name, Authorizer.class))
+                        .orElse(null);
+        topicPolicy = create(config, AccessCheck.TOPIC_POLICY, CreateTopicPolicy.class);
+        configPolicy = create(config, AccessCheck.CONFIG_POLICY, AlterConfigPolicy.class);
+    }
+
+    private <T> @Nullable T create(BrokerConfig config, String setting, Class<T> type) {
+        return config.find(setting).map(name -> plugins.create(setting, name, type)).orElse(null);
+    }
+
+    /// @param config with the node id
+    /// @throws InvalidSettingException if a plug-in rejects the configuration
+    void configure(BrokerConfig config) {
+        if (authorizerPlugin != null) {
+            authorizer =
+                    new PluginAuthorizer(
+                            authorizerPlugin,
+                            configure(
+                                    Authorizers.SETTING,
+                                    authorizerPlugin,
+                                    config,
+                                    AUTHORIZER_THREADS));
+        }
+        policies =
+                new Policies(
+                        policy(AccessCheck.TOPIC_POLICY, topicPolicy, config),
+                        policy(AccessCheck.CONFIG_POLICY, configPolicy, config));
+    }
+
+    private <P extends Configurable> Policies.@Nullable Policy<P> policy(
+            String setting, @Nullable P plugin, BrokerConfig config) {
+        return plugin == null
+                ? null
+                : new Policies.Policy<>(plugin, configure(setting, plugin, config, POLICY_THREADS));
+    }
+
+    private PluginExecutor configure(
+            String setting, Configurable plugin, BrokerConfig config, int threads) {
+        try {
+            configured.add(
+                    plugins.call(() -> {
+                        plugin.configure(new HashMap<>(config.originals()));
+                        // A Monitorable plug-in needs a registry. Its metrics are not exported.
+                        return Plugin.wrapInstance(plugin, new Metrics(), setting);
+                    }));
+        } catch (Throwable failure) {
+            throw failed(setting, plugin, "configure()", failure);
+        }
+        var executor = new PluginExecutor(setting, plugins.loader(), threads, timeoutMs);
+        executors.add(executor);
+        return executor;
+    }
+
+    Optional<PluginAuthorizer> authorizer() {
+        return Optional.ofNullable(authorizer);
+    }
+
+    Policies policies() {
+        return policies;
+    }
+
+    /// Starts the authorizer plug-in and waits, without a time limit as in Kafka, until it is ready
+    /// for every listener. Each listener serves requests as soon as the plug-in is ready for it.
+    ///
+    /// @param bound the client listeners, with their actual ports
+    /// @throws InvalidSettingException if the plug-in fails to start
+    void start(BrokerConfig config, String clusterId, List<BoundListener> bound) {
+        if (authorizer == null) {
+            return;
+        }
+        var server = ServerInfo.of(config, clusterId, bound);
+        try {
+            var ready = plugins.call(() -> authorizer.start(server)).thenApply(_ -> true);
+            while (!ready.copy()
+                    .completeOnTimeout(false, LOG_INTERVAL_MS, TimeUnit.MILLISECONDS)
+                    .join()) {
+                LOGGER.atWarn()
+                        .addKeyValue("listeners", notReady(server))
+                        .log(
+                                "waiting for the authorizer to start; these listeners close every connection until then");
+            }
+        } catch (Throwable failure) {
+            throw failed(Authorizers.SETTING, authorizerPlugin, "start()", failure);
+        }
+    }
+
+    private List<String> notReady(ServerInfo server) {
+        return server.endpoints().stream()
+                .map(Endpoint::listener)
+                .filter(listener -> !authorizer.isReady(listener))
+                .toList();
+    }
+
+    private static InvalidSettingException failed(
+            String setting, Object plugin, String method, Throwable failure) {
+        LOGGER.atError()
+                .addKeyValue("setting", setting)
+                .setCause(failure)
+                .log("plug-in failed to start");
+        return new InvalidSettingException(
+                "%s names %s, whose %s failed (%s); correct the plug-in's settings or its class path."
+                        .formatted(
+                                setting,
+                                plugin.getClass().getName(),
+                                method,
+                                PluginExecutor.causeOf(failure)));
+    }
+
+    private record ServerInfo(
+            ClusterResource clusterResource,
+            int brokerId,
+            List<Endpoint> endpoints,
+            Endpoint interBrokerEndpoint,
+            List<String> earlyStartListeners)
+            implements AuthorizerServerInfo {
+
+        static ServerInfo of(BrokerConfig config, String clusterId, List<BoundListener> bound) {
+            Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+            var ports =
+                    bound.stream()
+                            .collect(Collectors.toMap(BoundListener::name, BoundListener::port));
+            for (var spec : config.listeners()) {
+                var host = spec.host().isEmpty() ? null : spec.host();
+                endpoints.put(
+                        spec.name(),
+                        new Endpoint(
+                                spec.name(),
+                                spec.securityProtocol(),
+                                host,
+                                ports.get(spec.name())));
+            }
+            return new ServerInfo(
+                    new ClusterResource(clusterId),
+                    config.nodeId(),
+                    List.copyOf(endpoints.values()),
+                    endpoints.isEmpty() ? null : endpoints.get(config.interBrokerListener().name()),
+                    AccessCheck.earlyStartListeners(config));
+        }
+    }
+
+    /// Waits for each plug-in's `close()` up to the time limit. The executor logs a failure.
+    @Override
+    public void close() {
+        executors.forEach(PluginExecutor::close);
+        for (var plugin : configured) {
+            try (var closing = new PluginExecutor("plugin-close", plugins.loader(), 1, timeoutMs)) {
+                closing.call(
+                                () -> {
+                                    plugin.close();
+                                    return true;
+                                })
+                        .exceptionally(_ -> false)
+                        .join();
+            }
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.moldau.broker.app;
+
+import static io.moldau.broker.app.ExamplePlugins.AUTHORIZER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.env.Clock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AccessPluginStartTest {
+    @TempDir static Path directory;
+    private static ExamplePlugins plugins;
+
+    @TempDir Path own;
+
+    @BeforeAll
+    static void compile() throws Exception {
+        plugins =
+                ExamplePlugins.compile(
+                        directory,
+                        Map.of(
+                                "ClusterMetadataAuthorizer.java",
+                                "package org.apache.kafka.metadata.authorizer; public interface ClusterMetadataAuthorizer {}",
+                                "Derived.java",
+                                "package example; public class Derived extends ExampleAuthorizer implements"
+                                        + " org.apache.kafka.metadata.authorizer.ClusterMetadataAuthorizer {}"));
+    }
+
+    private BrokerNode start(Map<String, String> settings) {
+        return BrokerNode.start(plugins.config(own.resolve("data"), settings), Clock.system());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "authorizer.class.name, com.example.Missing, was not found",
+        "authorizer.class.name, example.ExampleTopicPolicy, does not implement",
+        "authorizer.class.name, example.Derived, would run without ACLs",
+        "create.topic.policy.class.name, com.example.Missing, was not found",
+        "alter.config.policy.class.name, example.ExampleTopicPolicy, does not implement"
+    })
+    void anUnusableClassStopsTheStartBeforeAnythingIsWritten(
+            String setting, String className, String cause) {
+        assertThatThrownBy(() -> start(Map.of(setting, className)))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContainingAll(setting, className, cause);
+
+        assertThat(own).isEmptyDirectory();
+    }
+
+    @Test
+    void aMetadataAuthorizerIsRecognizedWithoutKafkasServerJars() throws Exception {
+        var example = Files.createDirectories(own.resolve("classes/example"));
+        for (var name : List.of("Derived.class", "ExampleAuthorizer.class")) {
+            Files.copy(plugins.classes().resolve("example").resolve(name), example.resolve(name));
+        }
+        var config =
+                new ExamplePlugins(example.getParent())
+                        .config(
+                                own.resolve("data"),
+                                Map.of("authorizer.class.name", "example.Derived"));
+
+        assertThatThrownBy(() -> AccessCheck.validate(config))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("would run without ACLs");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "example.ExampleAuthorizer, early.start.listeners, OTHER, OTHER",
+        "example.ExampleAuthorizer, example.mode, misconfigured, example.url is missing",
+        "example.ExampleAuthorizer, example.mode, unavailable, no backend",
+        "kafka.security.authorizer.AclAuthorizer, super.users, User:a;root, write User:root"
+    })
+    void anAuthorizerThatCannotStartStopsTheNode(
+            String className, String key, String value, String cause) {
+        assertThatThrownBy(() -> start(Map.of("authorizer.class.name", className, key, value)))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining(cause);
+    }
+
+    @Test
+    void onlyEarlyListenersServeUntilTheAuthorizerIsReady() throws Exception {
+        var events = plugins.events(AUTHORIZER);
+        events.clear();
+        var settings =
+                Map.of(
+                        "authorizer.class.name", AUTHORIZER,
+                        "example.mode", "loading",
+                        "listeners", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
+                        "early.start.listeners", "plaintext");
+        var starting =
+                CompletableFuture.supplyAsync(() -> start(settings), Thread::startVirtualThread);
+        CompletableFuture<Void> loaded = plugins.field(AUTHORIZER, "LOADED");
+        try {
+            assertThat(events.poll(60, TimeUnit.SECONDS)).isEqualTo("configure node 1");
+            int earlyPort = portIn(events.take());
+            int latePort = portIn(events.take());
+            try (var early = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + earlyPort));
+                    var late = Admin.create(ExamplePlugins.client(latePort, "root"))) {
+                assertThat(early.describeCluster().nodes().get()).hasSize(1);
+                assertThatThrownBy(() ->
+                                late.describeCluster(new DescribeClusterOptions().timeoutMs(500))
+                                        .nodes()
+                                        .get())
+                        .hasCauseInstanceOf(TimeoutException.class);
+                assertThat(starting).isNotDone();
+
+                loaded.complete(null);
+
+                assertThat(late.describeCluster().nodes().get()).hasSize(1);
+            }
+        } finally {
+            loaded.complete(null);
+            starting.get().close();
+        }
+    }
+
+    private static int portIn(String event) {
+        return Integer.parseInt(event.substring(event.lastIndexOf(' ') + 1));
+    }
+}
