@@ -6,6 +6,7 @@
 #   MOLDAU_JAVA_HOME     the Java to use, before JAVA_HOME, PATH and the usual folders
 #   MOLDAU_JAVA_FOLDERS  folders of Javas to look into, in place of the usual ones
 #   MOLDAU_JVM_OPTS      more options for it, after our own
+#   KAFKA_OPTS           the same, before those; KAFKA_OPTS_FILE names a file that has them
 #   KAFKA_HEAP_OPTS      the heap, in place of what is derived from the machine's memory
 #   CLASSPATH            jars of plug-ins, searched after Moldau's own classes
 #   MOLDAU_AOT=off       neither use nor make the file that shortens the start
@@ -138,14 +139,31 @@ find_aot() {
     fi
 }
 
+# Java decodes arguments, variables and file names by the locale. In the C locale, which also stands in for one that is
+# not installed, every character beyond ASCII would be lost, that of a password too.
+use_utf8_in_c_locale() {
+    case $(locale charmap 2>&1) in
+        ANSI_X3.4* | *ASCII | *locale*) export LC_ALL=C.UTF-8 ;;
+    esac
+}
+
+read_kafka_opts() {
+    [ -z "$KAFKA_OPTS_FILE" ] || KAFKA_OPTS=$(cat "$KAFKA_OPTS_FILE" 2>/dev/null) || {
+        echo "moldau: KAFKA_OPTS_FILE names $KAFKA_OPTS_FILE, which cannot be read; correct the path or its permissions." >&2
+        exit 3
+    }
+}
+
 self=$0
 case $self in */*) ;; *) self=./$self ;; esac
 [ -L "$self" ] && self=$(readlink -f "$self")
 find_java
+use_utf8_in_c_locale
+read_kafka_opts
 
 # The two properties spare every start a fifth of its work: reflection that makes no classes for its few calls, and no
 # JFR events of Netty's own (a recording that wants them sets io.netty.jfr.enabled=true).
-common="-XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:-UsePerfData
+common="-XX:+UseCompactObjectHeaders -XX:-UsePerfData
     -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.jfr.enabled=false
     --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
 terminal=false
@@ -159,6 +177,12 @@ case "$1 $2" in
     'chaos sim') simulation_options ;;
     *) tool_options ;;
 esac
+[ "$1" = --train ] && KAFKA_OPTS='' MOLDAU_JVM_OPTS=''
+# The JVM does not start with two collectors.
+case "$options $KAFKA_OPTS $MOLDAU_JVM_OPTS" in
+    *-XX:+UseG1GC* | *-XX:+UseZGC* | *-XX:+UseParallelGC* | *-XX:+UseShenandoahGC*) ;;
+    *) common="-XX:+UseSerialGC $common" ;;
+esac
 if [ "$1" = --train ]; then
     folder=$(mktemp -d) || exit 1
     # shellcheck disable=SC2086
@@ -168,8 +192,9 @@ if [ "$1" = --train ]; then
     exit $status
 fi
 find_aot
+set -f # Options are split at blanks, but are no file patterns.
 # shellcheck disable=SC2086
 exec "$java_bin" $common $options ${aot:+"-XX:AOTCache=$aot" "-Dmoldau.aot=$aot"} -XX:AOTMode=auto -Xlog:disable \
-    "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $MOLDAU_JVM_OPTS \
+    "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $KAFKA_OPTS $MOLDAU_JVM_OPTS \
     -cp "$self${CLASSPATH:+:$CLASSPATH}" io.moldau.cli.Main "$@"
 exit 1

@@ -1,5 +1,7 @@
 package io.moldau.cli;
 
+import io.moldau.broker.config.ConfigProviders;
+import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.env.TextFile;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -76,8 +78,21 @@ final class ClientOptions {
             }
         }
         properties.putAll(settings);
+        resolvePlaceholders(properties);
         properties.put("bootstrap.servers", bootstrap);
         return properties;
+    }
+
+    /// Kafka's clients would resolve them too, but use one that has no value as it is written.
+    private static void resolvePlaceholders(Properties properties) {
+        Map<String, String> written = new LinkedHashMap<>();
+        properties.forEach((name, value) -> written.put(name.toString(), value.toString()));
+        try {
+            properties.putAll(new ConfigProviders(written, System.getenv()).resolve(written));
+        } catch (InvalidSettingException unresolved) {
+            throw new CliException(ExitStatus.BAD_SETTING, unresolved.getMessage());
+        }
+        properties.keySet().removeIf(name -> ConfigProviders.configures(name.toString()));
     }
 
     /// Kafka's clients try a closed port again and again until their time is over; a person wants

@@ -4,22 +4,14 @@ import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
-import io.moldau.broker.config.Sources;
 import io.moldau.broker.logging.Logging;
 import io.moldau.env.Clock;
-import io.moldau.env.TextFile;
 import io.moldau.log.batch.Codecs;
 import io.moldau.metadata.UserImage;
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -40,35 +32,7 @@ final class StartCommand extends MoldauCommand {
     /// The first clients have the processor to themselves.
     private static final long CODECS_AFTER_MS = 1_000;
 
-    @Option(
-            names = {"-c", "--config"},
-            paramLabel = "FILE",
-            description = "settings as Kafka's server.properties has them")
-    private Path configFile;
-
-    @Option(
-            names = "--override",
-            paramLabel = "KEY=VALUE",
-            description = "one setting; wins over file and environment")
-    private final Map<String, String> overrides = new LinkedHashMap<>();
-
-    @Option(
-            names = {"-d", "--data"},
-            paramLabel = "DIR,...",
-            description = "where the data lives, one directory for each disk; log.dirs")
-    private String data;
-
-    @Option(
-            names = {"-l", "--listen"},
-            paramLabel = "HOST:PORT",
-            description = "where clients connect; listeners")
-    private String listen;
-
-    @Option(
-            names = {"-j", "--join"},
-            paramLabel = "HOST:PORT,...",
-            description = "cluster addresses of other nodes; cluster.join")
-    private String join;
+    @Mixin private SettingsOptions settings;
 
     @Mixin private FirstUserOptions firstUsers;
 
@@ -128,53 +92,6 @@ final class StartCommand extends MoldauCommand {
     }
 
     BrokerConfig settings(Map<String, String> environment) {
-        var own = new LinkedHashMap<>(overrides);
-        if (data != null) {
-            own.put("log.dirs", absolute(data));
-        }
-        if (listen != null) {
-            own.put("listeners", "PLAINTEXT://" + checkedAddress(listen));
-        }
-        if (join != null) {
-            own.put("cluster.join", join);
-        }
-        return BrokerConfig.load(new Sources(file(environment), environment, own));
-    }
-
-    private static String absolute(String directories) {
-        return Pattern.compile(",")
-                .splitAsStream(directories)
-                .map(String::strip)
-                .filter(directory -> !directory.isEmpty())
-                .map(directory -> Path.of(directory).toAbsolutePath().normalize().toString())
-                .collect(Collectors.joining(","));
-    }
-
-    private static String checkedAddress(String address) {
-        if (!address.matches(".*:\\d{1,5}")) {
-            throw CliException.usage(
-                    "%s is no address to listen on; write HOST:PORT, as in localhost:9092 or :9092."
-                            .formatted(address));
-        }
-        return address;
-    }
-
-    /// Without a file only the data directory differs from what Kafka does: `/tmp` is a bad place
-    /// to keep anything, and Kafka's own data may be there.
-    private Map<String, String> file(Map<String, String> environment) {
-        if (configFile == null) {
-            return Map.of("log.dir", DataFolder.byDefault(environment).toString());
-        }
-        try {
-            return TextFile.properties(configFile);
-        } catch (NoSuchFileException missing) {
-            throw new CliException(
-                    ExitStatus.BAD_SETTING,
-                    "There is no settings file %s.".formatted(missing.getFile()));
-        } catch (IOException unreadable) {
-            throw new CliException(
-                    ExitStatus.BAD_SETTING,
-                    "Cannot read the settings file %s.".formatted(unreadable.getMessage()));
-        }
+        return BrokerConfig.load(settings.sources(environment));
     }
 }

@@ -82,7 +82,7 @@ public final class BrokerConfig {
     BrokerConfig in(ClusterImage image, BrokerConfig known) {
         var agreed = CommonSettings.agreed(nodeId(), layers.startedWith(), image);
         var clusterDefault = image.configs(CommonSettings.ALL_NODES);
-        var own = CommonSettings.changedFor(nodeId(), image);
+        var own = start.dynamicSecrets().apply(CommonSettings.changedFor(nodeId(), image));
         var now = new Layers(own, Map.copyOf(clusterDefault), agreed);
         return known.layers.equals(now) ? known : new BrokerConfig(now, start, listeners);
     }
@@ -178,7 +178,7 @@ public final class BrokerConfig {
     ///
     /// @param own all that is changed for it then
     public BrokerConfig changedHere(Map<String, String> own) {
-        return with(layers.clusterDefault(), own);
+        return with(layers.clusterDefault(), start.dynamicSecrets().validate(own));
     }
 
     /// The listener that Kafka would use between brokers: `inter.broker.listener.name`, otherwise

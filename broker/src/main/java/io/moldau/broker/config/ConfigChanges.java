@@ -109,17 +109,15 @@ public final class ConfigChanges {
 
     private Target brokers() {
         return new Target(
-                name -> known(name).or(() -> Optional.of(Setting.foreign(name))),
+                name ->
+                        SettingClassifier.definition(name)
+                                .or(() -> Optional.of(Setting.foreign(name))),
                 name ->
                         ListenerSettings.contains(name)
                                 ? ListenerSettings.fallback(name, broker.layers())
                                 : String.join(",", broker.getList(name)),
                 ConfigChanges::unchangeable,
                 Errors.INVALID_REQUEST);
-    }
-
-    private static Optional<Setting> known(String name) {
-        return SettingTable.broker(name).or(() -> ListenerSettings.find(name));
     }
 
     private Target allNodes() {
@@ -132,7 +130,7 @@ public final class ConfigChanges {
     }
 
     private static Optional<String> ownOfEach(String name) {
-        return known(name)
+        return SettingClassifier.definition(name)
                 .filter(setting -> setting.updateMode() == UpdateMode.PER_BROKER)
                 .map(_ -> name + " is each node's own: set it node by node.");
     }
@@ -144,12 +142,12 @@ public final class ConfigChanges {
     }
 
     private static Optional<String> unchangeable(String name) {
-        Optional<Setting> setting = known(name);
+        Optional<Setting> setting = SettingClassifier.definition(name);
         if (CommonSettings.isReport(name)) {
             return Optional.of(name + " is told by the broker itself.");
         }
-        if (setting.isEmpty() && !KafkaKeys.isChangeable(name)) {
-            return KafkaKeys.warning(name);
+        if (setting.isEmpty()) {
+            return SettingClassifier.dynamicChangeRejection(name);
         }
         return setting.filter(known -> known.updateMode() == UpdateMode.READ_ONLY).isPresent()
                 ? Optional.of(

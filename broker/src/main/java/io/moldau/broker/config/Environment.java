@@ -1,17 +1,20 @@
 package io.moldau.broker.config;
 
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Settings out of environment variables, by the rules of the container images that people use.
+/// Reads settings from environment variables, by the rules of the common container images.
 ///
-/// `KAFKA_` or `KAFKA_CFG_` and the name in capitals, in which `_` stands for a dot, `__` for an
-/// underscore and `___` for a dash. An empty variable counts as none, since compose files leave
-/// them so. `KAFKA_CFG_` wins when both are there, and `MOLDAU_` over both: it says the settings
-/// that Kafka does not have, by the same rules.
+/// A variable is `KAFKA_` or `KAFKA_CFG_` and the setting's name in capitals, in which `_` stands
+/// for a dot, `__` for an underscore and `___` for a dash. `KAFKA_CFG_` wins over `KAFKA_`, and
+/// `MOLDAU_` wins over both. Every `KAFKA_` variable becomes a setting or is reported.
 final class Environment {
     private static final String PREFIX = "KAFKA_";
     private static final String EXPLICIT_PREFIX = "KAFKA_CFG_";
@@ -19,89 +22,160 @@ final class Environment {
     private static final String OPEN_TELEMETRY_PREFIX = "OTEL_";
     private static final String JOIN = "MOLDAU_JOIN";
 
-    /// The first user's, for the command line. As a setting it would be shown to whoever asks.
-    private static final String ADMIN_PASSWORD = "MOLDAU_ADMIN_PASSWORD";
-
-    /// What our own settings begin with. Other variables of the prefix are the launcher's.
+    /// Prefixes of Moldau's own settings. Other `MOLDAU_` variables belong to the launcher and the
+    /// command line; `MOLDAU_ADMIN_PASSWORD` is one of them.
     private static final Pattern OWN_SETTING =
             Pattern.compile("(cluster|quorum)\\..*|admin\\.listen");
 
-    /// The cluster's id as the images of Confluent, Apache and Bitnami call it.
+    /// The cluster id, as the images of Confluent, Apache and Bitnami name it.
     private static final Set<String> CLUSTER_ID =
-            Set.of("CLUSTER_ID", "KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID");
+            Set.of("CLUSTER_ID", "KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", "MOLDAU_CLUSTER_ID");
 
-    /// What start scripts read under the same prefix and never hand to the broker.
-    private static final Pattern SCRIPT_VARIABLE =
-            Pattern.compile(
-                    "KAFKA_(HEAP_OPTS|OPTS|VERSION|HOME|SCALA_VERSION|USER|GROUP|CLASSPATH"
-                            + "|LOG4J_.*|TOOLS_LOG4J_.*|JMX_.*|GC_LOG_OPTS|JVM_.*|DEBUG|DEBUG_.*"
-                            + "|ENABLE_KRAFT|KRAFT_.*|SKIP_KRAFT_.*|DAEMON_.*|BASE_DIR|BIN_DIR"
-                            + "|VOLUME_DIR|DATA_DIR|CONF_DIR|CONF_FILE|MOUNTED_CONF_DIR|CERTS_DIR"
-                            + "|INITSCRIPTS_DIR|CLIENT_USERS|CLIENT_PASSWORDS|CLIENT_LISTENER_NAME"
-                            + "|INTER_BROKER_USER|INTER_BROKER_PASSWORD|CONTROLLER_USER"
-                            + "|CONTROLLER_PASSWORD|CERTIFICATE_PASSWORD|TLS_.*|CLUSTER_ID|PEER_.*"
-                            + "|INSTALL_DIR|ALLOW_.*)");
+    /// Compose files leave unused variables empty, so an empty variable counts as unset, except for
+    /// the settings that give an empty value a meaning of its own.
+    private static final Pattern MAY_BE_EMPTY =
+            Pattern.compile(".*ssl\\.endpoint\\.identification\\.algorithm|log\\.cleanup\\.policy");
 
-    /// What Kubernetes sets in every pod when a service is called kafka or kafka-something.
+    /// What Kubernetes sets in every pod of a namespace with a service called `kafka` or `kafka-*`.
     private static final Pattern SERVICE_LINK =
             Pattern.compile(
                     "KAFKA_(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_\\d+_(TCP|UDP)(_.*)?)");
 
+    /// The variables of Kafka's start scripts and of the images, which are not settings.
+    private static final Map<Pattern, SettingEffect> SCRIPT_VARIABLES = new LinkedHashMap<>();
+
+    static {
+        script("HEAP_OPTS|OPTS|OPTS_FILE", SettingEffect.honored("is passed to the JVM"));
+        script(
+                "JVM_PERFORMANCE_OPTS|GC_LOG_OPTS|HEAP_OPTS_FILE|DEBUG|DEBUG_SUSPEND_FLAG",
+                SettingEffect.ignored("has no effect: put JVM options into MOLDAU_JVM_OPTS"));
+        script(
+                "JMX_.*",
+                SettingEffect.ignored("has no effect: metrics are served at /metrics, not by JMX"));
+        script(
+                "(TOOLS_)?LOG4J_.*",
+                SettingEffect.ignored("has no effect: MOLDAU_LOG_LEVEL sets the log levels"));
+        script("CLASSPATH", SettingEffect.ignored("has no effect: set CLASSPATH or plugin.path"));
+        script(
+                "DATA_DIR|VOLUME_DIR",
+                SettingEffect.ignored("has no effect: log.dirs names the data directories"));
+        script(
+                "CONF_FILE",
+                SettingEffect.refused("is not supported: name the settings file with --config"));
+        script(
+                "ENABLE_KRAFT|SKIP_KRAFT_STORAGE_INIT|KRAFT_VERSION",
+                SettingEffect.ignored("is not needed: the metadata quorum is built in"));
+        script(
+                "VERSION|SCALA_VERSION|HOME|USER|GROUP|DAEMON_(USER|GROUP)|CLIENT_LISTENER_NAME"
+                        + "|(BASE|BIN|CONF|INSTALL|INITSCRIPTS)_DIR|CLIENT_SASL_MECHANISM|",
+                SettingEffect.ignored("has no effect: it belongs to the scripts of a Kafka image"));
+    }
+
     private Environment() {}
 
-    static Map<String, String> settings(Map<String, String> environment) {
-        Map<String, String> settings = new TreeMap<>();
-        // Sorted, so that one environment always gives one result.
-        new TreeMap<>(environment)
-                .forEach((variable, value) -> {
-                    if (isSetting(variable, value)) {
-                        settings.put(name(variable.substring(PREFIX.length())), value);
-                    } else if (CLUSTER_ID.contains(variable) && !value.isBlank()) {
-                        settings.put("moldau.cluster.id", value);
-                    }
-                });
-        environment.forEach((variable, value) -> {
-            if (variable.startsWith(EXPLICIT_PREFIX) && !value.isBlank()) {
-                settings.put(name(variable.substring(EXPLICIT_PREFIX.length())), value);
-            }
-        });
-        environment.forEach((variable, value) -> {
-            // The names under which every program with OpenTelemetry is told the same.
-            if (variable.startsWith(OPEN_TELEMETRY_PREFIX)
-                    && SettingTable.broker(name(variable)).isPresent()
-                    && !value.isBlank()) {
-                settings.put(name(variable), value);
-            }
-        });
-        new TreeMap<>(environment).forEach((variable, value) -> putOwn(settings, variable, value));
-        return settings;
+    private static void script(String names, SettingEffect effect) {
+        SCRIPT_VARIABLES.put(Pattern.compile(PREFIX + "(" + names + ")"), effect);
     }
 
-    private static void putOwn(Map<String, String> settings, String variable, String value) {
-        if (!variable.startsWith(OWN_PREFIX)
-                || value.isBlank()
-                || variable.equals(ADMIN_PASSWORD)) {
+    /// The settings alone, without those that the images derive from other variables.
+    static Map<String, String> settings(Map<String, String> environment) {
+        var given = new GivenSettings(Set.of());
+        read(environment, given);
+        return given.texts();
+    }
+
+    /// Adds the settings in `environment` to `given`, and reports the other `KAFKA_` variables.
+    static void read(Map<String, String> environment, GivenSettings given) {
+        // Sorted, so that one environment always gives one result.
+        var sorted = new TreeMap<>(environment);
+        for (int rank = 0; rank <= 3; rank++) {
+            for (var variable : sorted.entrySet()) {
+                if (rank(variable.getKey()) == rank) {
+                    read(variable.getKey(), variable.getValue(), given);
+                }
+            }
+        }
+    }
+
+    /// A variable of a higher rank wins.
+    private static int rank(String variable) {
+        if (variable.startsWith(OWN_PREFIX)) {
+            return variable.equals(JOIN) ? 2 : 3;
+        }
+        return variable.startsWith(EXPLICIT_PREFIX) ? 1 : 0;
+    }
+
+    private static void read(String variable, String value, GivenSettings given) {
+        if (ImageVariables.owns(variable)) {
             return;
         }
-        String name = name(variable.substring(OWN_PREFIX.length()));
-        if (variable.equals(JOIN)) {
-            settings.putIfAbsent("cluster.join", value);
-        } else if (name.equals("cluster.id")) {
-            settings.put("moldau.cluster.id", value);
-        } else if (OWN_SETTING.matcher(name).matches() || SettingTable.broker(name).isPresent()) {
-            settings.put(name, value);
+        Optional<SettingEffect> other = effectOfOther(variable, value);
+        Optional<String> setting = settingOf(variable);
+        if ((other.isEmpty() && setting.isEmpty())
+                || given.dropIfIgnored(variable, GivenSettings.ENVIRONMENT)) {
+            return;
+        }
+        if (other.isPresent()) {
+            given.report(variable, GivenSettings.ENVIRONMENT, other.get());
+        } else if (!value.isBlank() || MAY_BE_EMPTY.matcher(setting.get()).matches()) {
+            given.put(setting.get(), decoded(variable, value), variable);
+        } else if (variable.startsWith(PREFIX)) {
+            given.report(
+                    variable,
+                    GivenSettings.ENVIRONMENT,
+                    SettingEffect.ignored("has no effect: it is empty"));
         }
     }
 
-    private static boolean isSetting(String variable, String value) {
-        return variable.startsWith(PREFIX)
-                && variable.length() > PREFIX.length()
-                && !variable.startsWith(EXPLICIT_PREFIX)
-                && !value.isBlank()
-                && !value.startsWith("tcp://")
-                && !value.startsWith("udp://")
-                && !SCRIPT_VARIABLE.matcher(variable).matches()
-                && !SERVICE_LINK.matcher(variable).matches();
+    /// The JVM replaces bytes that are not valid in the locale's encoding. A password with such
+    /// replacements would match no client's.
+    static String decoded(String variable, String value) {
+        if (value.indexOf('\ufffd') >= 0) {
+            throw new InvalidSettingException(
+                    "%s has characters that are not valid in the encoding of the locale; write it in UTF-8 and start with a UTF-8 locale, such as LC_ALL=C.UTF-8."
+                            .formatted(variable));
+        }
+        return value;
+    }
+
+    private static Optional<SettingEffect> effectOfOther(String variable, String value) {
+        if (!variable.startsWith(PREFIX)) {
+            return Optional.empty();
+        }
+        boolean isLink = variable.endsWith("_PORT") && value.matches("(tcp|udp)://.*");
+        if (isLink || SERVICE_LINK.matcher(variable).matches()) {
+            return Optional.of(
+                    SettingEffect.ignored("has no effect: Kubernetes sets it for a service"));
+        }
+        return SCRIPT_VARIABLES.entrySet().stream()
+                .filter(script -> script.getKey().matcher(variable).matches())
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    private static Optional<String> settingOf(String variable) {
+        if (CLUSTER_ID.contains(variable)) {
+            return Optional.of("moldau.cluster.id");
+        }
+        if (variable.equals(JOIN)) {
+            return Optional.of("cluster.join");
+        }
+        for (String prefix : List.of(EXPLICIT_PREFIX, PREFIX)) {
+            if (variable.startsWith(prefix)) {
+                return Optional.of(name(variable.substring(prefix.length())));
+            }
+        }
+        if (variable.startsWith(OWN_PREFIX)) {
+            return Optional.of(name(variable.substring(OWN_PREFIX.length())))
+                    .filter(name -> OWN_SETTING.matcher(name).matches() || isSetting(name));
+        }
+        return variable.startsWith(OPEN_TELEMETRY_PREFIX)
+                ? Optional.of(name(variable)).filter(Environment::isSetting)
+                : Optional.empty();
+    }
+
+    private static boolean isSetting(String name) {
+        return SettingTable.broker(name).isPresent();
     }
 
     /// `LOG_RETENTION_MS` is `log.retention.ms`.
@@ -111,5 +185,42 @@ final class Environment {
                 .replace("__", "\0")
                 .replace('_', '.')
                 .replace('\0', '_');
+    }
+
+    /// Restores the underscores and dashes in the names of listeners and mechanisms.
+    ///
+    /// `KAFKA_CFG_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH` is meant for the listener `SASL_SSL`, and
+    /// Bitnami's image reads it so; by the general rule it would be a key that nothing reads.
+    static void restoreListenerNames(GivenSettings given) {
+        Set<String> listeners = given.listeners().names();
+        for (String key : given.texts().keySet()) {
+            var entry = given.find(key).orElseThrow();
+            if (key.startsWith(ListenerSettings.PREFIX) && entry.source().startsWith(PREFIX)) {
+                String restored = restored(key, listeners);
+                if (!restored.equals(key)) {
+                    given.remove(key);
+                    given.putIfAbsent(restored, entry.text(), entry.source());
+                }
+            }
+        }
+    }
+
+    private static String restored(String key, Set<String> listeners) {
+        String rest =
+                key.substring(ListenerSettings.PREFIX.length())
+                        .replaceFirst("\\.scram[._]sha[._](256|512)\\.", ".scram-sha-$1.");
+        List<String> candidates =
+                listeners.stream()
+                        .filter(name -> rest.startsWith(name.replaceAll("[_-]", ".") + "."))
+                        .sorted(Comparator.comparingInt(String::length).reversed())
+                        .map(name -> ListenerSettings.PREFIX + name + rest.substring(name.length()))
+                        .toList();
+        return candidates.stream()
+                .filter(ListenerSettings::contains)
+                .findFirst()
+                .orElse(
+                        candidates.isEmpty()
+                                ? ListenerSettings.PREFIX + rest
+                                : candidates.getFirst());
     }
 }

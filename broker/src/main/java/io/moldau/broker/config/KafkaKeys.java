@@ -7,147 +7,143 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// Keys that a Kafka broker knows and that have no effect here, each with the reason.
+/// The broker settings of Kafka that this broker does not apply: those that are harmless to ignore,
+/// each with the reason, and those that stop the start when they are turned on.
 ///
-/// A key that gets its effect moves from here into one of the `*Settings`.
+/// A key that gets an effect moves from here into one of the `*Settings` lists.
 final class KafkaKeys {
-    /// What a key would need, or why nothing here corresponds to it.
-    enum Reason {
-        SECURITY("has no effect yet: it waits for TLS, SASL and access control"),
-        QUOTAS("has no effect yet: it waits for quotas"),
-        GROUPS("has no effect yet: it waits for the newer kinds of groups"),
-        CONSUMER_GROUPS("has no effect yet: groups of KIP-848 are served without it"),
-        TIERED("has no effect: there is no " + TopicSettings.TIERED_STORAGE),
-        PLUGINS("has no effect: classes cannot be plugged in"),
-        METRICS("has no effect: /metrics has all figures, for whoever asks"),
-        DISKS("has no effect yet: it waits for the handling of failed disks"),
-        BUILT_IN("is not needed: the metadata quorum is built in"),
-        KERBEROS("is not needed: a node has no ticket that could run out"),
-        LISTENER("has no effect for one listener alone"),
-        FIXED("has no effect: its default always holds"),
-        NO_COUNTERPART("has no effect: nothing here corresponds to it");
+    private static final Pattern BLANK = Pattern.compile("\\s+");
+    private static final String WILDCARD = "*";
 
-        private final String text;
-
-        Reason(String text) {
-            this.text = text;
-        }
-    }
-
-    private static final Pattern BLANK = Pattern.compile(" ");
-    private static final Map<String, Reason> KEYS = new LinkedHashMap<>();
+    /// Reasons by name. A name that ends in `*` is a prefix.
+    private static final Map<String, String> IGNORED = new LinkedHashMap<>();
 
     static {
-        put(
-                Reason.SECURITY,
+        ignore(
+                "has no effect: the metadata quorum is built in and has its own timing and"
+                        + " snapshots",
                 """
-                early.start.listeners principal.builder.class security.providers
+                broker.heartbeat.interval.ms controller.performance.* controller.quorum.*
+                controller.socket.timeout.ms initial.broker.registration.timeout.ms
+                internal.metadata.* metadata.log.max.record.bytes.between.snapshots
+                metadata.log.max.snapshot.interval.ms metadata.log.segment.bytes
+                metadata.log.segment.ms metadata.max.idle.interval.ms metadata.max.retention.bytes
+                metadata.max.retention.ms process.roles server.max.startup.time.ms
                 """);
-        put(
-                Reason.QUOTAS,
+        ignore(
+                "has no effect: offsets and transactions are stored in the metadata quorum, on a"
+                        + " majority of its voters",
+                """
+                add.partitions.to.txn.retry.backoff.max.ms add.partitions.to.txn.retry.backoff.ms
+                group.coordinator.append.linger.ms group.coordinator.cached.buffer.max.bytes
+                offsets.commit.timeout.ms offsets.load.buffer.size offsets.topic.compression.codec
+                transaction.state.log.load.buffer.size transaction.state.log.min.isr
+                """);
+        ignore(
+                "has no effect: leaders push records to their followers, so there are no replica"
+                        + " fetchers",
+                """
+                num.replica.fetchers replica.fetch.backoff.ms replica.fetch.max.bytes
+                replica.fetch.min.bytes replica.fetch.response.max.bytes replica.fetch.wait.max.ms
+                replica.socket.receive.buffer.bytes replica.socket.timeout.ms
+                """);
+        ignore(
+                "has no effect: it configures the Kafka client inside a broker, and nodes connect"
+                        + " to each other with their own protocol",
+                """
+                request.timeout.ms sasl.client.callback.handler.class sasl.kerberos.kinit.cmd
+                sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.renew.jitter
+                sasl.kerberos.ticket.renew.window.factor sasl.login.* sasl.oauthbearer.assertion.*
+                sasl.oauthbearer.client.credentials.* sasl.oauthbearer.header.urlencode
+                sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.scope
+                sasl.oauthbearer.token.endpoint.url socket.connection.setup.timeout.max.ms
+                socket.connection.setup.timeout.ms ssl.endpoint.identification.algorithm
+                """);
+        ignore(
+                "has no effect: it tunes a thread pool or queue of Kafka that this broker does not"
+                        + " have",
+                """
+                background.threads delete.records.purgatory.purge.interval.requests
+                fetch.purgatory.purge.interval.requests group.consumer.assignor.offload.enable
+                group.coordinator.background.threads group.coordinator.threads
+                producer.purgatory.purge.interval.requests queued.max.requests
+                """);
+        ignore(
+                "has no effect: this task runs on the broker's own schedule",
+                """
+                group.consumer.regex.refresh.interval.ms
+                log.flush.start.offset.checkpoint.interval.ms log.initial.task.delay.ms
+                producer.id.expiration.check.interval.ms
+                replica.high.watermark.checkpoint.interval.ms unclean.leader.election.interval.ms
+                """);
+        ignore(
+                "has no effect: replication throttles use a fixed window",
+                "replication.quota.window.num replication.quota.window.size.seconds");
+        ignore(
+                "has no effect: replicas are not moved between the log directories of a node",
                 """
                 alter.log.dirs.replication.quota.window.num
-                alter.log.dirs.replication.quota.window.size.seconds client.quota.callback.class
-                replica.alter.log.dirs.io.max.bytes.per.second replication.quota.window.num
-                replication.quota.window.size.seconds
+                alter.log.dirs.replication.quota.window.size.seconds
+                num.replica.alter.log.dirs.threads replica.alter.log.dirs.io.max.bytes.per.second
                 """);
-        put(
-                Reason.CONSUMER_GROUPS,
-                """
-                group.consumer.regex.refresh.interval.ms group.coordinator.rebalance.protocols
-                """);
-        put(
-                Reason.TIERED,
-                """
-                follower.fetch.last.tiered.offset.enable log.local.retention.bytes
-                log.local.retention.ms
-                """);
-        put(
-                Reason.PLUGINS,
-                """
-                alter.config.policy.class.name config.providers create.topic.policy.class.name
-                sasl.oauthbearer.jwt.validator.class sasl.server.callback.handler.class
-                ssl.engine.factory.class
-                """);
-        put(
-                Reason.METRICS,
+        ignore(
+                "has no effect: the replicas of a failed log directory leave the ISR at once and"
+                        + " the node keeps running",
+                "log.dir.failure.timeout.ms");
+        ignore("has no effect: segment files grow as they are written", "log.preallocate");
+        ignore(
+                "has no effect: metrics are served at /metrics and over OTLP",
                 """
                 kafka.metrics.polling.interval.secs kafka.metrics.reporters metric.reporters
                 metrics.num.samples metrics.recording.level metrics.sample.window.ms
                 """);
-        put(
-                Reason.KERBEROS,
+        ignore(
+                "has no effect: the classic and the consumer group protocol are both always enabled",
+                "group.coordinator.rebalance.protocols");
+        ignore(
+                "has no effect: share groups and streams groups are not supported",
                 """
-                sasl.kerberos.kinit.cmd sasl.kerberos.min.time.before.relogin
-                sasl.kerberos.ticket.renew.jitter sasl.kerberos.ticket.renew.window.factor
+                errors.deadletterqueue.* group.share.* group.streams.* share.coordinator.*
+                share.fetch.purgatory.purge.interval.requests
                 """);
-        put(
-                Reason.FIXED,
+        ignore(
+                "has no effect: tiered storage is not supported, so all records stay on local disks",
+                """
+                follower.fetch.last.tiered.offset.enable log.local.retention.bytes
+                log.local.retention.ms log.remote.* remote.* rlmm.config.* rsm.config.*
+                """);
+        ignore(
+                "has no effect: only stable APIs and features are served",
+                "unstable.api.versions.enable unstable.feature.versions.enable");
+        ignore(
+                "has no effect: two-phase commit is not supported",
+                "transaction.two.phase.commit.enable");
+        ignore(
+                "has no effect: its default always applies",
                 "max.request.partition.size.limit transaction.partition.verification.enable");
-        put(Reason.DISKS, "cordoned.log.dirs log.dir.failure.timeout.ms");
-        put(
-                Reason.BUILT_IN,
-                """
-                controller.performance.always.log.threshold.ms
-                controller.performance.sample.period.ms controller.socket.timeout.ms
-                initial.broker.registration.timeout.ms internal.metadata.delete.delay.millis
-                internal.metadata.log.segment.bytes internal.metadata.max.batch.size.in.bytes
-                metadata.log.max.record.bytes.between.snapshots
-                metadata.log.max.snapshot.interval.ms metadata.log.segment.bytes
-                metadata.log.segment.ms metadata.max.idle.interval.ms
-                metadata.max.retention.bytes metadata.max.retention.ms process.roles
-                """);
-        put(
-                Reason.NO_COUNTERPART,
-                """
-                add.partitions.to.txn.retry.backoff.max.ms add.partitions.to.txn.retry.backoff.ms
-                background.threads broker.heartbeat.interval.ms
-                delete.records.purgatory.purge.interval.requests
-                fetch.purgatory.purge.interval.requests group.coordinator.append.linger.ms
-                group.coordinator.background.threads group.coordinator.cached.buffer.max.bytes
-                group.coordinator.threads log.flush.start.offset.checkpoint.interval.ms
-                log.initial.task.delay.ms log.preallocate
-                num.replica.alter.log.dirs.threads num.replica.fetchers
-                offsets.commit.timeout.ms offsets.load.buffer.size
-                offsets.topic.compression.codec producer.id.expiration.check.interval.ms
-                producer.purgatory.purge.interval.requests queued.max.requests
-                replica.fetch.backoff.ms replica.fetch.max.bytes replica.fetch.min.bytes
-                replica.fetch.response.max.bytes replica.fetch.wait.max.ms
-                replica.high.watermark.checkpoint.interval.ms
-                replica.socket.receive.buffer.bytes replica.socket.timeout.ms request.timeout.ms
-                server.max.startup.time.ms share.fetch.purgatory.purge.interval.requests
-                socket.connection.setup.timeout.max.ms socket.connection.setup.timeout.ms
-                sasl.client.callback.handler.class sasl.oauthbearer.jwt.retriever.class
-                sasl.oauthbearer.header.urlencode sasl.oauthbearer.scope
-                sasl.oauthbearer.token.endpoint.url ssl.allow.dn.changes ssl.allow.san.changes
-                ssl.endpoint.identification.algorithm
-                transaction.state.log.load.buffer.size transaction.state.log.min.isr
-                transaction.two.phase.commit.enable unclean.leader.election.interval.ms
-                unstable.api.versions.enable unstable.feature.versions.enable
-                """);
     }
 
-    private static final Map<String, Reason> PREFIXES = new LinkedHashMap<>();
+    /// Settings that protect data or access and are not supported. Each is refused unless it is
+    /// empty or `false`.
+    private static final Map<String, String> REFUSED = new LinkedHashMap<>();
 
     static {
-        PREFIXES.put("controller.quorum.", Reason.BUILT_IN);
-        PREFIXES.put("sasl.login.", Reason.NO_COUNTERPART);
-        PREFIXES.put("sasl.oauthbearer.assertion.", Reason.NO_COUNTERPART);
-        PREFIXES.put("sasl.oauthbearer.client.credentials.", Reason.NO_COUNTERPART);
-        PREFIXES.put(ListenerSettings.PREFIX, Reason.LISTENER);
-        PREFIXES.put("group.share.", Reason.GROUPS);
-        PREFIXES.put("group.streams.", Reason.GROUPS);
-        PREFIXES.put("share.coordinator.", Reason.GROUPS);
-        PREFIXES.put("errors.deadletterqueue.", Reason.GROUPS);
-        PREFIXES.put("remote.", Reason.TIERED);
-        PREFIXES.put("log.remote.", Reason.TIERED);
-        PREFIXES.put("rsm.config.", Reason.TIERED);
-        PREFIXES.put("rlmm.config.", Reason.TIERED);
-        PREFIXES.put("config.providers.", Reason.PLUGINS);
+        REFUSED.put(
+                "client.quota.callback.class",
+                "is not supported: the quotas of that class would not be enforced");
+        REFUSED.put(
+                "cordoned.log.dirs",
+                "is not supported: new replicas would be placed in those directories");
+        REFUSED.put(
+                "remote.log.storage.system.enable",
+                "is not supported: records in remote storage could not be read, and all new"
+                        + " records would stay on local disks");
+        REFUSED.put(
+                "zookeeper.metadata.migration.enable",
+                "is not supported: the metadata in ZooKeeper would not be migrated");
     }
 
-    /// Those that Kafka changes while it runs. Scripts do so, and nothing is lost if it has no
-    /// effect.
+    /// Kafka changes these while it runs. Scripts do so, and ignoring the change loses nothing.
     private static final Set<String> CHANGEABLE =
             Set.of(
                     "background.threads",
@@ -163,39 +159,55 @@ final class KafkaKeys {
 
     private KafkaKeys() {}
 
-    /// Whether a running broker may be given the key: one that nobody knows it keeps for others.
-    static boolean isChangeable(String key) {
-        return CHANGEABLE.contains(key) || reason(key).isEmpty();
+    private static void ignore(String reason, String names) {
+        BLANK.splitAsStream(names.strip()).forEach(name -> IGNORED.put(name, reason));
     }
 
-    private static void put(Reason reason, String names) {
-        names.lines().flatMap(BLANK::splitAsStream).forEach(name -> KEYS.put(name, reason));
-    }
-
-    static Optional<Reason> reason(String key) {
-        if (ListenerSettings.contains(key)) {
+    /// The effect of a Kafka setting that is not applied; empty for any other key.
+    static Optional<SettingEffect> effect(String key, String value) {
+        if (SettingTable.broker(key).isPresent()) {
             return Optional.empty();
         }
-        return Optional.ofNullable(KEYS.get(key))
-                .or(() ->
-                        PREFIXES.entrySet().stream()
-                                .filter(prefix -> key.startsWith(prefix.getKey()))
-                                .map(Map.Entry::getValue)
-                                .findFirst());
+        if (REFUSED.containsKey(key)) {
+            boolean isOff = value.isBlank() || value.equalsIgnoreCase("false");
+            return Optional.of(
+                    isOff
+                            ? SettingEffect.ignored("has no effect: it is turned off")
+                            : SettingEffect.refused(REFUSED.get(key)));
+        }
+        return IGNORED.entrySet().stream()
+                .filter(entry -> matches(entry.getKey(), key))
+                .findFirst()
+                .map(entry -> SettingEffect.ignored(entry.getValue()));
     }
 
-    /// The sentence for a key that Kafka knows and that has no effect here.
-    static Optional<String> warning(String key) {
-        return reason(key).map(reason -> key + " " + reason.text + ".");
+    private static boolean matches(String pattern, String key) {
+        return pattern.endsWith(WILDCARD)
+                ? key.regionMatches(0, pattern, 0, pattern.length() - 1)
+                : key.equals(pattern);
     }
 
-    /// The names and, with a star, the prefixes, by their reason's words.
-    static Map<String, Set<String>> byReason() {
+    static boolean contains(String key) {
+        return effect(key, "").isPresent();
+    }
+
+    /// Why a running broker rejects a change of `key`; empty if the change is stored.
+    static Optional<String> dynamicChangeRejection(String key) {
+        return CHANGEABLE.contains(key)
+                ? Optional.empty()
+                : effect(key, "true").flatMap(effect -> effect.message(key));
+    }
+
+    /// The ignored names and prefixes, by reason.
+    static Map<String, Set<String>> ignoredByReason() {
         Map<String, Set<String>> byReason = new LinkedHashMap<>();
-        KEYS.forEach(
-                (key, why) -> byReason.computeIfAbsent(why.text, _ -> new TreeSet<>()).add(key));
-        PREFIXES.forEach((prefix, why) ->
-                byReason.computeIfAbsent(why.text, _ -> new TreeSet<>()).add(prefix + "*"));
+        IGNORED.forEach(
+                (name, reason) -> byReason.computeIfAbsent(reason, _ -> new TreeSet<>()).add(name));
         return byReason;
+    }
+
+    /// The refused names with their reasons.
+    static Map<String, String> refused() {
+        return new LinkedHashMap<>(REFUSED);
     }
 }

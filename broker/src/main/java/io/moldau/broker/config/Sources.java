@@ -25,6 +25,13 @@ public record Sources(
         return new Sources(settings, Map.of(), Map.of());
     }
 
+    /// The effect of each setting and environment variable, also where one of them is refused.
+    ///
+    /// @throws InvalidSettingException if a file or a config provider that they need fails
+    public List<SettingLine> lines() {
+        return StartSettings.inspect(this).lines();
+    }
+
     /// @param overrides `key=value`, as they stand on the command line
     /// @throws InvalidSettingException the file cannot be read, or an override has no `=`
     public static Sources read(

@@ -1,139 +1,255 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.GivenSettings.Given;
+import io.moldau.broker.config.SettingEffect.Status;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigException;
 
-/// What a node is started with, gathered from its sources and checked.
+/// What a node is started with: its sources merged, resolved and classified.
 ///
-/// @param settings those that have an effect, and those that neither we nor Kafka know, as they
-///   were written, without blanks around them
+/// @param settings those that have an effect, and those that neither Moldau nor Kafka defines
 /// @param originals all that were given, with or without an effect
+/// @param lines the effect of each setting and environment variable, sorted by name
+/// @param initialUsers the SCRAM users that a new cluster starts with
 record StartSettings(
-        Map<String, String> settings, Map<String, String> originals, List<String> warnings) {
+        Map<String, String> settings,
+        Map<String, String> originals,
+        List<SettingLine> lines,
+        List<InitialUser> initialUsers,
+        DynamicSecrets dynamicSecrets) {
 
-    private record Given(String text, String where) {}
+    static final String OVERRIDE = "--override";
+    private static final String FILE = "the settings file";
 
+    /// @throws InvalidSettingException if a setting is refused or has an invalid value
     static StartSettings read(Sources sources) {
-        Map<String, Given> given = new LinkedHashMap<>();
-        Map<String, String> environment = Environment.settings(sources.environment());
-        put(given, sources.file(), "the settings file");
-        put(given, environment, "the environment");
-        put(given, sources.overrides(), "--override");
-        agreeOnNodeId(given);
-        readDurations(given);
-        bindWhatTheEnvironmentAdvertises(given, environment);
-
-        Map<String, String> settings = new HashMap<>();
-        given.forEach((name, value) -> {
-            SettingTable.broker(name)
-                    .or(() -> ListenerSettings.find(name))
-                    .ifPresent(setting -> check(setting, value));
-            if (SettingTable.broker(name).isPresent() || KafkaKeys.reason(name).isEmpty()) {
-                settings.put(name, value.text());
-            }
-        });
-        Map<String, String> originals = new HashMap<>();
-        given.forEach((name, value) -> originals.put(name, value.text()));
-        return new StartSettings(Map.copyOf(settings), Map.copyOf(originals), warnings(given));
+        StartSettings start = inspect(sources);
+        List<String> refused =
+                start.lines.stream()
+                        .filter(line -> line.effect().status() == Status.REFUSED)
+                        .map(SettingLine::name)
+                        .toList();
+        if (!refused.isEmpty()) {
+            throw new InvalidSettingException(
+                    "%s To start without %s, set %s=%s."
+                            .formatted(
+                                    String.join(" ", start.messages(Status.REFUSED)),
+                                    refused.size() == 1 ? "it" : "them",
+                                    GivenSettings.IGNORED,
+                                    String.join(",", refused)));
+        }
+        start.lines.forEach(start::validate);
+        return start;
     }
 
-    private static void put(Map<String, Given> given, Map<String, String> from, String where) {
-        from.forEach((name, text) -> given.put(name.strip(), new Given(text.strip(), where)));
+    /// Merges and classifies the settings without validating their values.
+    ///
+    /// @throws InvalidSettingException if a file or a config provider that they need fails
+    static StartSettings inspect(Sources sources) {
+        var given = merge(sources, ignoredIn(sources));
+        List<InitialUser> users = applyImageVariables(sources.environment(), given);
+        Map<String, String> written = given.texts();
+        var providers = new ConfigProviders(written, sources.environment());
+        providers
+                .resolve(written)
+                .forEach((name, text) ->
+                        given.put(name, text, given.find(name).orElseThrow().source()));
+        agreeOnNodeId(given);
+        readDurations(given);
+        bindWhatTheEnvironmentAdvertises(given);
+
+        Map<String, String> originals = given.texts();
+        Map<String, String> settings = new HashMap<>(originals);
+        settings.keySet().removeIf(KafkaKeys::contains);
+        return new StartSettings(
+                Map.copyOf(settings),
+                Map.copyOf(originals),
+                lines(given, written, providers),
+                users,
+                new DynamicSecrets(providers));
+    }
+
+    private static GivenSettings merge(Sources sources, Set<String> ignored) {
+        var given = new GivenSettings(ignored);
+        sources.file().forEach((name, text) -> given.put(name.strip(), text, FILE));
+        Environment.read(sources.environment(), given);
+        sources.overrides().forEach((name, text) -> given.put(name.strip(), text, OVERRIDE));
+        Environment.restoreListenerNames(given);
+        return given;
+    }
+
+    private static Set<String> ignoredIn(Sources sources) {
+        Map<String, String> environment = new HashMap<>(sources.environment());
+        environment.keySet().removeIf(variable -> !variable.endsWith("_IGNORED_SETTINGS"));
+        var only = new Sources(sources.file(), environment, sources.overrides());
+        return Set.copyOf(
+                DeclaredListeners.items(merge(only, Set.of()).text(GivenSettings.IGNORED)));
+    }
+
+    private static List<InitialUser> applyImageVariables(
+            Map<String, String> environment, GivenSettings given) {
+        var variables = new ImageVariables(environment, given);
+        variables
+                .get("KAFKA_KRAFT_CLUSTER_ID")
+                .ifPresent(id -> given.put("moldau.cluster.id", id, "KAFKA_KRAFT_CLUSTER_ID_FILE"));
+        String mechanisms = "KAFKA_CFG_SASL_ENABLED_MECHANISMS";
+        variables
+                .get(mechanisms)
+                .ifPresent(list -> given.put("sasl.enabled.mechanisms", list, mechanisms));
+        if (given.text("controller.quorum.voters").isEmpty()
+                && given.text("controller.quorum.bootstrap.servers").isEmpty()) {
+            // Each entry is ID@HOST:PORT:DIRECTORY_ID.
+            String initial = "KAFKA_INITIAL_CONTROLLERS";
+            variables
+                    .get(initial)
+                    .map(list -> list.replaceAll(":[\\w-]{22}(?=\\s*(,|$))", ""))
+                    .ifPresent(voters -> given.put("controller.quorum.voters", voters, initial));
+        }
+        SecretsDirectory.apply(variables, given);
+        BitnamiTls.apply(variables, given);
+        List<InitialUser> users = BitnamiSasl.apply(variables, given);
+        variables.report();
+        return users;
     }
 
     /// `broker.id` is the older name of `node.id`; both show the same number.
-    private static void agreeOnNodeId(Map<String, Given> given) {
-        Given node = given.get("node.id");
-        Given broker = given.get("broker.id");
-        if (node != null && broker != null && !node.text().equals(broker.text())) {
+    private static void agreeOnNodeId(GivenSettings given) {
+        Optional<Given> node = given.find("node.id");
+        Optional<Given> broker = given.find("broker.id");
+        if (node.isPresent()
+                && broker.isPresent()
+                && !node.get().text().equals(broker.get().text())) {
             throw new InvalidSettingException(
-                    "node.id="
-                            + node.text()
-                            + " and broker.id="
-                            + broker.text()
-                            + " name the same thing and must be equal; leave one of them out.");
+                    "node.id=%s and broker.id=%s name the same thing and must be equal; leave one of them out."
+                            .formatted(node.get().text(), broker.get().text()));
         }
-        Given id = node != null ? node : broker;
-        if (id != null) {
-            given.put("node.id", id);
-            given.put("broker.id", id);
-        }
+        node.or(() -> broker)
+                .ifPresent(id -> {
+                    given.putIfAbsent("node.id", id.text(), id.source());
+                    given.putIfAbsent("broker.id", id.text(), id.source());
+                });
     }
 
     /// `quorum.voter.replace.after=10m` says the same as the setting in milliseconds.
-    private static void readDurations(Map<String, Given> given) {
-        Given withUnit = given.remove(ClusterKeys.REPLACE_AFTER_WITH_UNIT);
-        if (withUnit != null) {
-            long ms = ClusterKeys.durationMs(ClusterKeys.REPLACE_AFTER_WITH_UNIT, withUnit.text());
-            given.put(ClusterKeys.REPLACE_AFTER, new Given(Long.toString(ms), withUnit.where()));
-        }
+    private static void readDurations(GivenSettings given) {
+        String name = ClusterKeys.REPLACE_AFTER_WITH_UNIT;
+        given.remove(name)
+                .ifPresent(withUnit ->
+                        given.put(
+                                ClusterKeys.REPLACE_AFTER,
+                                Long.toString(ClusterKeys.durationMs(name, withUnit.text())),
+                                withUnit.source()));
     }
 
     /// Containers that only say what they advertise listen on the same ports, on every interface.
-    private static void bindWhatTheEnvironmentAdvertises(
-            Map<String, Given> given, Map<String, String> environment) {
-        String advertised = environment.get("advertised.listeners");
-        if (advertised == null || given.containsKey("listeners")) {
+    private static void bindWhatTheEnvironmentAdvertises(GivenSettings given) {
+        Optional<Given> advertised =
+                given.find("advertised.listeners").filter(entry -> isVariable(entry.source()));
+        if (advertised.isEmpty() || given.find("listeners").isPresent()) {
             return;
         }
         Map<Integer, Listeners.Entry> byPort = new TreeMap<>();
         List<String> bound = new ArrayList<>();
-        for (String text : advertised.split(",", -1)) {
+        for (String text : advertised.get().text().split(",", -1)) {
             Listeners.Entry entry = Listeners.parse("advertised.listeners", text);
             Listeners.Entry other = byPort.putIfAbsent(entry.port(), entry);
             if (other != null) {
                 throw new InvalidSettingException(
-                        "advertised.listeners gives port "
-                                + entry.port()
-                                + " to both "
-                                + other.name()
-                                + " and "
-                                + entry.name()
-                                + "; say in listeners where each of them is to be bound.");
+                        "advertised.listeners gives port %s to both %s and %s; say in listeners where each of them is to be bound."
+                                .formatted(entry.port(), other.name(), entry.name()));
             }
             bound.add(entry.name() + "://:" + entry.port());
         }
-        given.put("listeners", new Given(String.join(",", bound), "the environment"));
+        given.put("listeners", String.join(",", bound), advertised.get().source());
     }
 
-    private static void check(Setting setting, Given given) {
+    private static boolean isVariable(String source) {
+        return !source.equals(FILE) && !source.equals(OVERRIDE);
+    }
+
+    /// @param written the texts before placeholders were resolved, which can be shown
+    private static List<SettingLine> lines(
+            GivenSettings given, Map<String, String> written, ConfigProviders providers) {
+        var classifier = new SettingClassifier(given.texts());
+        List<SettingLine> lines = new ArrayList<>(given.reported());
+        given.texts()
+                .forEach((name, text) -> {
+                    var definition = SettingClassifier.definition(name);
+                    String asWritten = written.getOrDefault(name, text);
+                    var effect = classifier.classify(name);
+                    if (effect.status() == Status.HONORED) {
+                        effect =
+                                providers
+                                        .undeclaredIn(asWritten)
+                                        .map(provider -> literal(provider, given))
+                                        .orElse(effect);
+                    }
+                    boolean isShown =
+                            definition
+                                    .map(setting -> !setting.sensitive())
+                                    .orElse(name.endsWith(".class"));
+                    lines.add(
+                            new SettingLine(
+                                    name,
+                                    Optional.of(asWritten).filter(_ -> isShown),
+                                    given.find(name).orElseThrow().source(),
+                                    effect));
+                });
+        lines.sort(Comparator.comparing(SettingLine::name));
+        return List.copyOf(lines);
+    }
+
+    /// Without the provider the placeholder itself would be the value, and perhaps a password.
+    private static SettingEffect literal(String provider, GivenSettings given) {
+        return given.isIgnored(ConfigProviders.NAMES)
+                ? SettingEffect.honored("is used as it is written, with its placeholder")
+                : SettingEffect.refused(
+                        "refers to a config provider that is not declared: add %s to %s, or list %s in %s to use the text as it is"
+                                .formatted(
+                                        provider,
+                                        ConfigProviders.NAMES,
+                                        ConfigProviders.NAMES,
+                                        GivenSettings.IGNORED));
+    }
+
+    private void validate(SettingLine line) {
+        Optional<Setting> definition = SettingClassifier.definition(line.name());
+        String text = originals.get(line.name());
+        if (definition.isEmpty() || text == null) {
+            return;
+        }
         try {
-            setting.parse(given.text());
-        } catch (ConfigException refused) {
-            String allowed = setting.allowed().map(values -> "; allowed is " + values).orElse("");
+            definition.get().parse(text);
+        } catch (ConfigException invalid) {
+            String allowed =
+                    definition.get().allowed().map(values -> "; allowed is " + values).orElse("");
             throw new InvalidSettingException(
-                    refused.getMessage() + allowed + " (from " + given.where() + ").");
+                    invalid.getMessage() + allowed + " (from " + line.source() + ").");
         }
     }
 
-    private static List<String> warnings(Map<String, Given> given) {
-        return given.keySet().stream()
-                .sorted()
-                .flatMap(name -> warning(name, given.get(name).text()).stream())
+    /// One sentence for each setting or variable that is ignored.
+    List<String> warnings() {
+        return messages(Status.IGNORED);
+    }
+
+    private List<String> messages(Status status) {
+        return lines.stream()
+                .flatMap(line -> line.message(status).stream())
                 .collect(Collectors.toUnmodifiableList());
     }
 
-    private static Optional<String> warning(String name, String text) {
-        if (ListenerSettings.contains(name)) {
-            return Optional.empty();
-        }
-        return SettingTable.broker(name)
-                .map(setting -> waiting(setting, text))
-                .orElseGet(() ->
-                        KafkaKeys.warning(name).or(() -> Optional.of(StrayKeys.warning(name))));
-    }
-
-    /// A setting that only matters later is worth a sentence when it differs from the default.
-    private static Optional<String> waiting(Setting setting, String text) {
-        return setting.deferred()
-                .filter(_ -> !setting.defaultValue().equals(Optional.of(text)))
-                .map(what -> setting.name() + " has no effect yet: it waits for " + what + ".");
+    /// The settings include passwords.
+    @Override
+    public String toString() {
+        return "StartSettings" + lines;
     }
 }

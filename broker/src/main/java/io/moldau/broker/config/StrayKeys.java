@@ -23,11 +23,12 @@ final class StrayKeys {
         OBSOLETE.put("control.plane.listener.name", "");
         OBSOLETE.put("controlled.shutdown.max.retries", "");
         OBSOLETE.put("controlled.shutdown.retry.backoff.ms", "");
-        OBSOLETE.put("delegation.token.master.key", "");
+        OBSOLETE.put("delegation.token.master.key", "set delegation.token.secret.key instead");
         OBSOLETE.put("eligible.leader.replicas.enable", "");
         OBSOLETE.put("group.coordinator.new.enable", "");
         OBSOLETE.put("host.name", "set listeners instead");
         OBSOLETE.put("inter.broker.protocol.version", "nodes agree on a version by themselves");
+        OBSOLETE.put("leader.imbalance.per.broker.percentage", "");
         OBSOLETE.put("log.message.downconversion.enable", "");
         OBSOLETE.put("log.message.format.version", "records are kept in format v2");
         OBSOLETE.put(
@@ -35,9 +36,10 @@ final class StrayKeys {
                 "set log.message.timestamp.before.max.ms and log.message.timestamp.after.max.ms"
                         + " instead");
         OBSOLETE.put("max.connection.creation.rate.per.ip", "");
+        OBSOLETE.put("offsets.commit.required.acks", "a commit is always replicated");
         OBSOLETE.put("port", "set listeners instead");
-        OBSOLETE.put("quota.consumer.default", "");
-        OBSOLETE.put("quota.producer.default", "");
+        OBSOLETE.put("quota.consumer.default", "set a default client quota instead");
+        OBSOLETE.put("quota.producer.default", "set a default client quota instead");
         OBSOLETE.put("replica.lag.max.messages", "");
         OBSOLETE.put("reserved.broker.max.id", "");
         OBSOLETE.put("metrics.jmx.exclude", "");
@@ -73,38 +75,28 @@ final class StrayKeys {
 
     private StrayKeys() {}
 
-    /// The sentence for a key that is neither a setting nor one that Kafka's broker knows.
-    static String warning(String key) {
+    /// Why a key that Kafka's broker does not define has no effect; empty for an unknown key.
+    static Optional<String> reason(String key) {
         if (key.startsWith("zookeeper.")) {
-            return key + " is not needed: the metadata quorum is built in.";
+            return Optional.of("is not needed: the metadata quorum is built in");
         }
-        if (key.startsWith("password.encoder.")) {
-            return key + " is obsolete and has no effect.";
-        }
-        String instead = OBSOLETE.get(key);
+        String instead = key.startsWith("password.encoder.") ? "" : OBSOLETE.get(key);
         if (instead != null) {
-            return key
-                    + " is obsolete and has no effect"
-                    + (instead.isEmpty() ? "." : ": " + instead + ".");
+            return Optional.of(
+                    "is obsolete and has no effect" + (instead.isEmpty() ? "" : ": " + instead));
         }
         if (CLIENT.contains(key)) {
-            return key + " is a client's setting and has no effect in a broker.";
+            return Optional.of("is a client's setting and has no effect in a broker");
         }
-        if (SettingTable.topic(key).isPresent()) {
-            return topicSetting(key);
-        }
-        return key
-                + " is not a known setting and has no effect"
-                + nearest(key).map(name -> "; did you mean " + name + "?").orElse(".");
+        return SettingTable.topic(key).map(StrayKeys::topicSetting);
     }
 
-    private static String topicSetting(String key) {
-        return key
-                + " is a topic's setting and has no effect in a broker"
-                + SettingTable.topic(key)
-                        .flatMap(topic -> topic.synonyms().stream().findFirst())
-                        .map(synonym -> ": set " + synonym.name() + " instead.")
-                        .orElse(".");
+    private static String topicSetting(TopicSetting topic) {
+        return "is a topic's setting and has no effect in a broker"
+                + topic.synonyms().stream()
+                        .findFirst()
+                        .map(synonym -> ": set " + synonym.name() + " instead")
+                        .orElse("");
     }
 
     static Set<String> obsolete() {
@@ -116,7 +108,7 @@ final class StrayKeys {
     }
 
     /// The setting whose name is at most two slips away.
-    private static Optional<String> nearest(String key) {
+    static Optional<String> nearest(String key) {
         Map<String, Integer> slips = new HashMap<>();
         SettingTable.broker().forEach(s -> slips.put(s.name(), slipsBetween(key, s.name())));
         return slips.entrySet().stream()

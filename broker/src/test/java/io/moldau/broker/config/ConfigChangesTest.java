@@ -174,7 +174,7 @@ class ConfigChangesTest {
             value = {
                 "num.partitions  | 3    | num.partitions cannot be changed while the broker runs",
                 "message.max.bytes | -1   | Value must be at least 0",
-                "alter.log.dirs.replication.quota.window.num | 5 | it waits for quotas",
+                "alter.log.dirs.replication.quota.window.num | 5 | replicas are not moved",
                 "ssl.principal.mapping.rules | secret | cannot be changed while the broker runs",
                 "listener.name.x.sasl.server.max.receive.size | 9 | cannot be changed while",
             })

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -41,6 +43,7 @@ class KafkaAgreementTest {
     /// Kafka changes these while it runs; here they are bound when the node starts.
     private static final Set<String> FIXED_AT_START =
             Set.of(
+                    "config.providers",
                     "listeners",
                     "listener.security.protocol.map",
                     "num.io.threads",
@@ -81,6 +84,45 @@ class KafkaAgreementTest {
                 .isEmpty();
     }
 
+    /// In each spelling a setting is applied, or the operator is told why not. One that restricts
+    /// access is never merely ignored, unless it configures a broker's outgoing connections.
+    @Test
+    void classifiesEveryBrokerSettingOfKafkaInEverySpelling() {
+        var names = lines("kafka-broker-settings.txt").map(Known::name).toList();
+
+        for (String prefix : List.of("", "listener.name.ext.", "listener.name.ext.plain.")) {
+            for (String name : names) {
+                var settings = new HashMap<>(Map.of("listeners", "EXT://:9092"));
+                settings.putIfAbsent(prefix + name, "x");
+                var effect = new SettingClassifier(settings).classify(prefix + name);
+
+                assertThat(effect.reason()).as(prefix + name).doesNotContain("not a known");
+                if (name.matches("(ssl|sasl|principal|authorizer|super)\\..*")
+                        && !KafkaKeys.contains(name)) {
+                    assertThat(effect.status())
+                            .as(prefix + name)
+                            .isNotEqualTo(SettingEffect.Status.IGNORED);
+                }
+            }
+        }
+    }
+
+    /// `KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND` was once taken for a variable of a start script.
+    @Test
+    void readsEveryBrokerSettingFromTheEnvironment() {
+        var names =
+                Stream.concat(
+                        lines("kafka-broker-settings.txt").map(Known::name),
+                        SettingTable.broker().stream().map(Setting::name));
+
+        assertThat(names)
+                .allSatisfy(name -> {
+                    String variable = "KAFKA_" + name.replace('.', '_').toUpperCase(Locale.ROOT);
+                    assertThat(Environment.settings(Map.of(variable, "x")))
+                            .containsExactly(Map.entry(name, "x"));
+                });
+    }
+
     @Test
     void knowsEveryTopicSettingOfKafka() {
         assertThat(
@@ -92,7 +134,7 @@ class KafkaAgreementTest {
 
     private static Stream<String> brokerDiffers(Known kafka) {
         var ours = SettingTable.broker(kafka.name());
-        boolean elsewhere = KafkaKeys.warning(kafka.name()).isPresent();
+        boolean elsewhere = KafkaKeys.contains(kafka.name());
         if (ours.isPresent() == elsewhere) {
             return Stream.of(kafka.name() + " must stand in exactly one table");
         }
@@ -158,7 +200,7 @@ class KafkaAgreementTest {
                 .allMatch(name ->
                         StrayKeys.isClient(name)
                                 || SettingTable.broker(name).isPresent()
-                                || KafkaKeys.warning(name).isPresent());
+                                || KafkaKeys.contains(name));
     }
 
     /// `synonyms={…}` of the tools, as Kafka 4.3.1 shows them with these settings in its file.

@@ -16,16 +16,16 @@ final class SettingsDocument {
 
             Written out of the tables in `io.moldau.broker.config`: change it there, and see CONTRIBUTING.md.
 
-            Settings have Kafka's names. They come from the defaults, then the file given with
-            `--config`, then the environment (`KAFKA_…` and `KAFKA_CFG_…`, in which `_` is a dot, `__` an
-            underscore and `___` a dash; `MOLDAU_…` for the settings that Kafka does not have), then
-            `--override key=value`; a later source wins. Containers that set `KAFKA_ADVERTISED_LISTENERS`
-            and no listeners listen on the advertised ports, on every interface. `CLUSTER_ID` sets
-            `moldau.cluster.id`, `MOLDAU_JOIN` sets `cluster.join`.
+            Settings have Kafka's names. They come from the defaults, then the file given with `--config`, then the
+            environment, then `--override key=value`; a later source wins. [drop-in.md](drop-in.md) describes the
+            environment variables, config providers and plug-ins.
 
-            A value that cannot be followed stops the start with one sentence. A key without effect gives one
-            warning and no failure. *Changes* says whether `kafka-configs.sh` can change a setting while the
-            broker runs: *read-only*, *cluster-wide* (for all nodes, or for one) or *per-broker* (for one).
+            Every setting is *honored*, *ignored* or *refused*. The sections up to "A topic's own settings" list the
+            honored ones; the last two list the others. An invalid value stops the start. `moldau check --config FILE`
+            prints the effect of each line of a file.
+
+            *Changes* says whether `kafka-configs.sh` can change a setting while the broker runs: *read-only*,
+            *cluster-wide* (for all nodes, or for one) or *per-broker* (for one).
 
             What is marked *common* is the same on every node, since one node goes on where another left off.
             Most of the nodes that were started with a value of their own decide: one that differs says so in
@@ -39,6 +39,7 @@ final class SettingsDocument {
     static String text() {
         StringBuilder text = new StringBuilder(HEAD);
         broker(text, "The node and its data", NodeSettings.ALL);
+        broker(text, "How settings are read", SourceSettings.ALL);
         broker(text, "Disks", DiskSettings.ALL);
         broker(text, "The node among others", ClusterSettings.ALL);
         broker(text, "Replicas", ReplicaSettings.ALL);
@@ -63,6 +64,7 @@ final class SettingsDocument {
         broker(text, "Transactions", TransactionSettings.ALL);
         topics(text);
         withoutEffect(text);
+        refused(text);
         return text.toString();
     }
 
@@ -101,16 +103,42 @@ final class SettingsDocument {
     }
 
     private static void withoutEffect(StringBuilder text) {
-        text.append("\n## Kafka's settings without effect\n\n");
+        text.append("\n## Ignored settings\n\n");
         text.append(
                 "Each gives one warning when it is set.\n\n"
                         + "| Settings | What the warning says |\n"
                         + "|---|---|\n");
-        KafkaKeys.byReason().forEach((why, names) -> row(text, codes(names), why));
+        KafkaKeys.ignoredByReason().forEach((why, names) -> row(text, codes(names), why));
         Map<String, Set<String>> stray =
                 Map.of("is obsolete and has no effect", StrayKeys.obsolete());
         stray.forEach((why, names) -> row(text, codes(names), why));
         row(text, code("zookeeper.*"), "is not needed: the metadata quorum is built in");
+    }
+
+    private static void refused(StringBuilder text) {
+        text.append(
+                """
+
+                ## Refused settings
+
+                These protect data or access and cannot be applied. The node exits with status 3 and names them, unless
+                they are empty or `false`, or `ignored.settings` lists them.
+
+                | Setting | What the error says |
+                |---|---|
+                """);
+        KafkaKeys.refused().forEach((name, why) -> row(text, code(name), why));
+        text.append(
+                """
+
+                For the same reason the node refuses:
+
+                - a misspelled TLS, SASL or authorization setting, such as `ssl.client.auht`, or one whose listener
+                  name is misspelled or not in lower case;
+                - such a setting with a listener prefix, where it cannot apply to one listener;
+                - a reference to a config provider that is not declared;
+                - `host.name` without `listeners`.
+                """);
     }
 
     private static void row(StringBuilder text, String... cells) {

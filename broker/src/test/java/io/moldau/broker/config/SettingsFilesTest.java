@@ -57,8 +57,8 @@ class SettingsFilesTest {
                         "max.partition.fetch.bytes is a client's setting and has no effect in a"
                                 + " broker.",
                         "max.request.size is a client's setting and has no effect in a broker.",
-                        "transaction.state.log.min.isr has no effect: nothing here corresponds to"
-                                + " it.",
+                        "transaction.state.log.min.isr has no effect: offsets and transactions"
+                                + " are stored in the metadata quorum, on a majority of its voters.",
                         "zookeeper.connect is not needed: the metadata quorum is built in.",
                         "zookeeper.connection.timeout.ms is not needed: the metadata quorum is"
                                 + " built in.");

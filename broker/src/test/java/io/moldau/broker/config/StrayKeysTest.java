@@ -24,14 +24,14 @@ class StrayKeysTest {
                 "acks=all                  | is a client's setting and has no effect in a broker.",
                 "inter.broker.protocol.version=3.7 | is obsolete and has no effect: nodes agree on"
                         + " a version by themselves.",
-                "host.name=h               | is obsolete and has no effect: set listeners instead.",
+                "port=9093                 | is obsolete and has no effect: set listeners instead.",
                 "num.partition=3           | did you mean num.partitions?",
                 "log.retention.horus=3     | did you mean log.retention.hours?",
                 "autocreate.topics.enable=true | did you mean auto.create.topics.enable?",
                 "confluent.metrics.reporter.topic.replicas=1 | has no effect.",
                 "retention.ms=5            | set log.retention.ms instead.",
-                "num.replica.fetchers=4    | has no effect: nothing here corresponds to it.",
-                "transaction.state.log.min.isr=5 | has no effect: nothing here corresponds to it.",
+                "num.replica.fetchers=4    | there are no replica fetchers.",
+                "transaction.state.log.min.isr=5 | on a majority of its voters.",
                 "listener.name.client.num.partitions=3 | has no effect for one listener alone.",
                 "max.decompressed.message.bytes=5 | it waits for a bound on single decompressed",
             })
@@ -66,7 +66,7 @@ class StrayKeysTest {
 
         assertThat(elsewhere)
                 .noneMatch(name -> SettingTable.broker(name).isPresent())
-                .noneMatch(name -> KafkaKeys.warning(name).isPresent());
+                .noneMatch(name -> KafkaKeys.contains(name));
     }
 
     @ParameterizedTest

@@ -114,6 +114,37 @@ class LauncherTest {
     }
 
     @Test
+    void passesKafkaOptsAndTheClassPathToTheJvm() throws Exception {
+        // given
+        java("jvm/jdk", "25.0.3");
+        environment.put("KAFKA_OPTS", "-Djava.security.auth.login.config=jaas.conf -XX:+UseG1GC");
+        environment.put("CLASSPATH", "plugins/*");
+
+        // when
+        var run = run("start");
+
+        // then
+        assertThat(run.lines())
+                .contains("-Djava.security.auth.login.config=jaas.conf", "-XX:+UseG1GC")
+                .contains(SCRIPT + ":plugins/*")
+                .doesNotContain("-XX:+UseSerialGC");
+    }
+
+    @Test
+    void doesNotStartWithoutAnUnreadableKafkaOptsFile() throws Exception {
+        // given
+        java("jvm/jdk", "25.0.3");
+        environment.put("KAFKA_OPTS_FILE", folder.resolve("missing").toString());
+
+        // when
+        var run = run("start");
+
+        // then
+        assertThat(run.status()).isEqualTo(3);
+        assertThat(run.lines()).singleElement().asString().contains("KAFKA_OPTS_FILE");
+    }
+
+    @Test
     void fitsTheBrokersHeapToTheMachine() throws Exception {
         // given
         java("jvm/jdk", "25.0.3");

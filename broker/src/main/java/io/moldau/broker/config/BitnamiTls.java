@@ -1,0 +1,108 @@
+package io.moldau.broker.config;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// Derives the TLS settings as Bitnami's image does, from files with fixed names in its `certs`
+/// directory and from the `KAFKA_TLS_*` variables. A setting that is given explicitly wins.
+final class BitnamiTls {
+    private static final String TYPE = "KAFKA_TLS_TYPE";
+    private static final String CLIENT_AUTH = "KAFKA_TLS_CLIENT_AUTH";
+    private static final String TRUST_STORE = "KAFKA_TLS_TRUSTSTORE_FILE";
+    private static final String PASSWORD = "KAFKA_CERTIFICATE_PASSWORD";
+    private static final String DEFAULTS = "Bitnami's defaults";
+
+    private final ImageVariables variables;
+    private final GivenSettings given;
+
+    private BitnamiTls(ImageVariables variables, GivenSettings given) {
+        this.variables = variables;
+        this.given = given;
+    }
+
+    static void apply(ImageVariables variables, GivenSettings given) {
+        var listeners = given.listeners();
+        List<String> encrypted = listeners.names().stream().filter(listeners::usesTls).toList();
+        boolean isNamed = variables.has("KAFKA_(TLS_.*|CERTIFICATE_PASSWORD.*|CERTS_DIR)");
+        if (!encrypted.isEmpty() && (isNamed || variables.hasBitnamiPrefix())) {
+            new BitnamiTls(variables, given).derive(encrypted, isNamed);
+        }
+    }
+
+    private void derive(List<String> listeners, boolean isNamed) {
+        String type = variables.get(TYPE).orElse("JKS").toUpperCase(Locale.ROOT);
+        if (!List.of("JKS", "PEM").contains(type)) {
+            throw new InvalidSettingException(TYPE + " must be JKS or PEM, not " + type + ".");
+        }
+        String suffix = type.toLowerCase(Locale.ROOT);
+        Optional<Path> keyStore = inCerts("kafka.keystore." + suffix);
+        if (keyStore.isEmpty() && !isNamed) {
+            return;
+        }
+        keyStore.ifPresent(file -> keyStore(type, file));
+        variables
+                .get(TRUST_STORE)
+                .map(Path::of)
+                .or(() -> inCerts("kafka.truststore." + suffix))
+                .ifPresent(file -> trustStore(type, file));
+        variables.get(PASSWORD).ifPresent(password -> passwords(type, password));
+
+        // Unlike Kafka, the image requires a client certificate unless it is told otherwise.
+        Optional<String> clientAuth = variables.get(CLIENT_AUTH);
+        given.putIfAbsent(
+                "ssl.client.auth",
+                clientAuth.orElse("required"),
+                clientAuth.isPresent() ? CLIENT_AUTH : DEFAULTS);
+        for (String listener : listeners) {
+            String variable = "KAFKA_TLS_" + listener.toUpperCase(Locale.ROOT) + "_CLIENT_AUTH";
+            String setting = ListenerSettings.PREFIX + listener + ".ssl.client.auth";
+            variables.get(variable).ifPresent(value -> given.putIfAbsent(setting, value, variable));
+        }
+    }
+
+    private void keyStore(String type, Path file) {
+        if (isSet("ssl.keystore.location", "ssl.keystore.key")) {
+            return;
+        }
+        given.putIfAbsent("ssl.keystore.type", type, DEFAULTS);
+        if (type.equals("JKS")) {
+            given.put("ssl.keystore.location", file.toString(), DEFAULTS);
+            return;
+        }
+        Path key = file.resolveSibling("kafka.keystore.key");
+        given.put("ssl.keystore.key", ImageVariables.content(TYPE, key), DEFAULTS);
+        given.put("ssl.keystore.certificate.chain", ImageVariables.content(TYPE, file), DEFAULTS);
+    }
+
+    private void trustStore(String type, Path file) {
+        if (!isSet("ssl.truststore.location", "ssl.truststore.certificates")) {
+            given.putIfAbsent("ssl.truststore.type", type, DEFAULTS);
+            given.put("ssl.truststore.location", file.toString(), DEFAULTS);
+        }
+    }
+
+    private void passwords(String type, String password) {
+        given.putIfAbsent("ssl.key.password", password, PASSWORD);
+        if (type.equals("JKS")) {
+            given.putIfAbsent("ssl.keystore.password", password, PASSWORD);
+            given.putIfAbsent("ssl.truststore.password", password, PASSWORD);
+        }
+    }
+
+    private boolean isSet(String location, String inline) {
+        return given.find(location).or(() -> given.find(inline)).isPresent();
+    }
+
+    /// The first file of this name in the directories where the image looks for certificates. A
+    /// file that may exist but cannot be accessed counts, so that loading it fails.
+    private Optional<Path> inCerts(String name) {
+        String mounted = variables.get("KAFKA_MOUNTED_CONF_DIR").orElse("/bitnami/kafka/config");
+        String own = variables.get("KAFKA_CERTS_DIR").orElse("/opt/bitnami/kafka/config/certs");
+        return List.of(Path.of(mounted, "certs", name), Path.of(own, name)).stream()
+                .filter(file -> !Files.notExists(file))
+                .findFirst();
+    }
+}

@@ -1,0 +1,67 @@
+package io.moldau.broker.config;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/// Resolves the placeholders in the settings that were changed for this node while it runs.
+///
+/// Only passwords are resolved. DescribeConfigs returns every other value, so a client that may
+/// alter configs could otherwise read any file or variable of the node.
+final class DynamicSecrets {
+    private record Resolved(Map<String, String> written, Map<String, String> values) {}
+
+    private final ConfigProviders providers;
+
+    /// A change is resolved when it is validated, on a thread that may block, and is then applied
+    /// from here, so that the thread that applies metadata does not wait for a provider.
+    private volatile Resolved validated = new Resolved(Map.of(), Map.of());
+
+    private volatile Resolved applied = validated;
+
+    DynamicSecrets(ConfigProviders providers) {
+        this.providers = providers;
+    }
+
+    /// Resolves a change that a client asks for. May block.
+    ///
+    /// @throws InvalidSettingException if a placeholder cannot be resolved, or is not in a password
+    Map<String, String> validate(Map<String, String> written) {
+        written.forEach((name, text) -> {
+            if (!isPassword(name) && providers.resolves(text)) {
+                throw new InvalidSettingException(
+                        "%s cannot refer to a config provider in a dynamic change; only passwords can."
+                                .formatted(name));
+            }
+        });
+        var resolved = resolve(written);
+        validated = resolved;
+        return resolved.values();
+    }
+
+    /// Resolves the settings that the metadata has for this node.
+    ///
+    /// @throws InvalidSettingException if a placeholder cannot be resolved
+    Map<String, String> apply(Map<String, String> written) {
+        var known = validated;
+        if (!applied.written().equals(written)) {
+            applied = known.written().equals(written) ? known : resolve(written);
+        }
+        return applied.values();
+    }
+
+    private Resolved resolve(Map<String, String> written) {
+        Map<String, String> passwords = new HashMap<>(written);
+        passwords
+                .entrySet()
+                .removeIf(e -> !isPassword(e.getKey()) || !providers.resolves(e.getValue()));
+        Map<String, String> values = new HashMap<>(written);
+        if (!passwords.isEmpty()) {
+            values.putAll(providers.resolve(passwords));
+        }
+        return new Resolved(Map.copyOf(written), Map.copyOf(values));
+    }
+
+    private static boolean isPassword(String name) {
+        return SettingClassifier.definition(name).filter(Setting::sensitive).isPresent();
+    }
+}

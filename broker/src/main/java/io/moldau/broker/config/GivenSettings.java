@@ -1,0 +1,89 @@
+package io.moldau.broker.config;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// The settings of all sources while they are being merged, each with its source, and the
+/// environment variables that did not become settings.
+final class GivenSettings {
+    static final String IGNORED = "ignored.settings";
+    static final String ENVIRONMENT = "the environment";
+
+    /// @param source the settings file, `--override`, or the name of an environment variable
+    record Given(String text, String source) {}
+
+    private final Map<String, Given> settings = new TreeMap<>();
+    private final List<SettingLine> others = new ArrayList<>();
+    private final Set<String> ignored;
+
+    /// @param ignored the names in `ignored.settings`, which are reported and not stored
+    GivenSettings(Set<String> ignored) {
+        this.ignored = ignored;
+    }
+
+    void put(String name, String text, String source) {
+        if (!dropIfIgnored(name, source)) {
+            settings.put(name, new Given(text.strip(), source));
+        }
+    }
+
+    void putIfAbsent(String name, String text, String source) {
+        if (!settings.containsKey(name)) {
+            put(name, text, source);
+        }
+    }
+
+    boolean isIgnored(String name) {
+        return ignored.contains(name);
+    }
+
+    /// Reports `name` as ignored and returns true if `ignored.settings` lists it.
+    boolean dropIfIgnored(String name, String source) {
+        if (isIgnored(name)) {
+            report(
+                    name,
+                    source,
+                    SettingEffect.ignored("has no effect: it is listed in " + IGNORED));
+        }
+        return isIgnored(name);
+    }
+
+    /// Records the effect of something that is not stored as a setting.
+    void report(String name, String source, SettingEffect effect) {
+        others.removeIf(line -> line.name().equals(name));
+        others.add(new SettingLine(name, Optional.empty(), source, effect));
+    }
+
+    Optional<Given> remove(String name) {
+        return Optional.ofNullable(settings.remove(name));
+    }
+
+    Optional<Given> find(String name) {
+        return Optional.ofNullable(settings.get(name));
+    }
+
+    /// The text of a setting, or an empty text if it is not set.
+    String text(String name) {
+        return find(name).map(Given::text).orElse("");
+    }
+
+    /// A copy of all texts, sorted by name.
+    Map<String, String> texts() {
+        Map<String, String> texts = new LinkedHashMap<>();
+        settings.forEach((name, given) -> texts.put(name, given.text()));
+        return texts;
+    }
+
+    DeclaredListeners listeners() {
+        return DeclaredListeners.in(this::text);
+    }
+
+    List<SettingLine> reported() {
+        return List.copyOf(others);
+    }
+}

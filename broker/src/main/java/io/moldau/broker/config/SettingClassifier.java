@@ -1,0 +1,181 @@
+package io.moldau.broker.config;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Decides for every key, in every spelling, whether it is honored, ignored or refused.
+///
+/// This is where the rule is enforced that a setting that protects data or access is never ignored:
+/// if it cannot be applied as written, it is refused.
+final class SettingClassifier {
+    /// The settings that restrict access. Ignoring one leaves the node more open than intended.
+    private static final Pattern RESTRICTS_ACCESS =
+            Pattern.compile(
+                    "(ssl|sasl|security|principal|authorizer|cluster\\.(secret|tls))(\\..*)?"
+                            + "|super\\.users|allow\\.everyone\\..*|.*\\.policy\\.class\\.name"
+                            + "|connections\\.max\\.reauth\\.ms");
+
+    private static final Pattern NAMES_CLASS =
+            Pattern.compile(".*\\.class(\\.name)?|security\\.providers");
+
+    private final Map<String, String> settings;
+    private final DeclaredListeners listeners;
+    private final boolean hasPlugins;
+
+    /// @param settings all that the node was given
+    SettingClassifier(Map<String, String> settings) {
+        this.settings = settings;
+        this.listeners = DeclaredListeners.in(name -> settings.getOrDefault(name, ""));
+        this.hasPlugins = settings.entrySet().stream().anyMatch(SettingClassifier::namesPlugin);
+    }
+
+    private static boolean namesPlugin(Map.Entry<String, String> setting) {
+        return NAMES_CLASS.matcher(setting.getKey()).matches()
+                && definition(setting.getKey()).isPresent()
+                && !setting.getValue().isEmpty()
+                && !setting.getValue().startsWith("org.apache.kafka.")
+                && !setting.getValue().startsWith("kafka.");
+    }
+
+    /// The definition of a key that has an effect, plain or for one listener.
+    static Optional<Setting> definition(String key) {
+        return SettingTable.broker(key).or(() -> ListenerSettings.find(key));
+    }
+
+    SettingEffect classify(String key) {
+        String value = settings.get(key);
+        if (key.startsWith(ListenerSettings.PREFIX)) {
+            return ofListener(key, value);
+        }
+        if (key.startsWith(ConfigProviders.PREFIX)) {
+            return SettingEffect.HONORED;
+        }
+        return SettingTable.broker(key)
+                .map(setting -> ofKnown(setting, value))
+                .or(() -> KafkaKeys.effect(key, value))
+                .orElseGet(() -> ofStray(key, value));
+    }
+
+    /// Why a running broker rejects a change of a key that has no definition; empty if the change
+    /// is stored for the plug-ins and tools that read it.
+    static Optional<String> dynamicChangeRejection(String key) {
+        if (key.startsWith(ConfigProviders.PREFIX)) {
+            return Optional.of(key + " cannot be changed while the broker runs.");
+        }
+        if (KafkaKeys.contains(key)) {
+            return KafkaKeys.dynamicChangeRejection(key);
+        }
+        SettingEffect effect = new SettingClassifier(Map.of(key, "true")).classify(key);
+        return key.startsWith(ListenerSettings.PREFIX)
+                        || effect.status() == SettingEffect.Status.REFUSED
+                ? effect.message(key)
+                : Optional.empty();
+    }
+
+    private static SettingEffect ofKnown(Setting setting, String value) {
+        return setting.deferred()
+                .filter(_ -> !setting.defaultValue().equals(Optional.of(value)))
+                .map(what -> SettingEffect.ignored("has no effect yet: it waits for " + what))
+                .orElse(SettingEffect.HONORED);
+    }
+
+    private SettingEffect ofStray(String key, String value) {
+        if (key.equals("host.name") && !value.isEmpty() && !settings.containsKey("listeners")) {
+            return SettingEffect.refused(
+                    "is obsolete, and the node would listen on every interface: set listeners"
+                            + " instead");
+        }
+        return StrayKeys.reason(key).map(SettingEffect::ignored).orElseGet(() -> ofUnknown(key));
+    }
+
+    private SettingEffect ofUnknown(String key) {
+        Optional<String> nearest = StrayKeys.nearest(key.toLowerCase(Locale.ROOT));
+        if (nearest.filter(SettingClassifier::restrictsAccess).isPresent()) {
+            return misspelled(nearest.get());
+        }
+        if (nearest.isEmpty() && hasPlugins) {
+            return SettingEffect.honored("is not a broker setting; it is passed to the plug-ins");
+        }
+        return SettingEffect.ignored(
+                "is not a known setting and has no effect"
+                        + nearest.map(name -> "; did you mean " + name + "?").orElse(""));
+    }
+
+    private static SettingEffect misspelled(String intended) {
+        return SettingEffect.refused(
+                "is not a known setting, and ignoring it could leave the node open; did you mean "
+                        + intended
+                        + "?");
+    }
+
+    /// `listener.name.LISTENER.[MECHANISM.]SETTING`
+    private SettingEffect ofListener(String key, String value) {
+        int end = key.indexOf('.', ListenerSettings.PREFIX.length());
+        if (end < 0) {
+            return ofUnknown(key);
+        }
+        String listener = key.substring(ListenerSettings.PREFIX.length(), end);
+        String rest = key.substring(end + 1);
+        String lowerCase = key.toLowerCase(Locale.ROOT);
+        if (!listeners.names().contains(listener.toLowerCase(Locale.ROOT))
+                && ListenerSettings.contains(lowerCase)) {
+            return ofUndeclared(listener, rest);
+        }
+        if (!key.equals(lowerCase) && ListenerSettings.contains(lowerCase)) {
+            return restrictsAccess(rest)
+                    ? misspelled(lowerCase)
+                    : SettingEffect.ignored("has no effect: write it in lower case");
+        }
+        return ListenerSettings.contains(key)
+                ? SettingEffect.HONORED
+                : ofUnsupportedSpelling(key, rest, value);
+    }
+
+    /// Files that are shared between nodes often have settings of listeners that one node lacks. A
+    /// name that is nearly that of a listener of this node is a typing error instead.
+    private SettingEffect ofUndeclared(String listener, String rest) {
+        return listeners.names().stream()
+                .filter(name -> StrayKeys.slipsBetween(name, listener) == 1)
+                .filter(name -> restrictsAccess(rest) && !isNumbered(name))
+                .map(name -> ListenerSettings.PREFIX + name + "." + rest)
+                .filter(intended -> !settings.containsKey(intended))
+                .findFirst()
+                .map(SettingClassifier::misspelled)
+                .orElse(SettingEffect.ignored("has no effect: there is no listener " + listener));
+    }
+
+    private static boolean isNumbered(String listener) {
+        return listener.chars().anyMatch(Character::isDigit);
+    }
+
+    private SettingEffect ofUnsupportedSpelling(String key, String rest, String value) {
+        for (String name : new String[] {rest, withoutMechanism(rest)}) {
+            Optional<SettingEffect> unsupported = KafkaKeys.effect(name, value);
+            if (unsupported.isPresent()) {
+                return unsupported.get();
+            }
+            if (SettingTable.broker(name).isPresent()) {
+                return restrictsAccess(name)
+                        ? SettingEffect.refused(
+                                "cannot be set for one listener or mechanism: set " + name)
+                        : SettingEffect.ignored("has no effect for one listener alone");
+            }
+        }
+        return StrayKeys.nearest(rest)
+                .or(() -> StrayKeys.nearest(withoutMechanism(rest)))
+                .filter(SettingClassifier::restrictsAccess)
+                .map(SettingClassifier::misspelled)
+                .orElseGet(() -> ofUnknown(key));
+    }
+
+    private static String withoutMechanism(String name) {
+        return name.substring(name.indexOf('.') + 1);
+    }
+
+    private static boolean restrictsAccess(String name) {
+        return RESTRICTS_ACCESS.matcher(name).matches()
+                || RESTRICTS_ACCESS.matcher(withoutMechanism(name)).matches();
+    }
+}

@@ -1,0 +1,147 @@
+package io.moldau.broker.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.config.ConfigData;
+import org.apache.kafka.common.config.provider.ConfigProvider;
+import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
+import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
+import org.apache.kafka.common.config.provider.FileConfigProvider;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ConfigProvidersTest {
+    private static final String JAAS = "listener.name.plaintext.plain.sasl.jaas.config";
+
+    @TempDir Path directory;
+    private final Map<String, String> file = new HashMap<>();
+    private final Map<String, String> environment = Map.of("PW", "p$1\\w", "ID", "7");
+
+    /// A provider that is not Kafka's own.
+    public static final class Vault implements ConfigProvider {
+        private String suffix = "";
+
+        @Override
+        public void configure(Map<String, ?> parameters) {
+            suffix = (String) parameters.get("suffix");
+        }
+
+        @Override
+        public ConfigData get(String path) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public ConfigData get(String path, Set<String> keys) {
+            if (path.equals("sealed")) {
+                throw new IllegalStateException("the vault is sealed");
+            }
+            return new ConfigData(Map.of(keys.iterator().next(), path + suffix));
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @BeforeEach
+    void declareProviders() {
+        file.put("config.providers", "env,file,dir,vault");
+        file.put("config.providers.env.class", EnvVarConfigProvider.class.getName());
+        file.put("config.providers.file.class", FileConfigProvider.class.getName());
+        file.put("config.providers.dir.class", DirectoryConfigProvider.class.getName());
+        file.put("config.providers.vault.class", Vault.class.getName());
+        file.put("config.providers.vault.param.suffix", "!");
+    }
+
+    private BrokerConfig load() {
+        return BrokerConfig.load(new Sources(file, environment, Map.of()));
+    }
+
+    @Test
+    void resolvesEveryKindOfSetting() throws IOException {
+        Files.writeString(directory.resolve("secrets"), "store=from-file\n");
+        Files.writeString(directory.resolve("key"), "from-directory");
+        file.put(JAAS, "Module required user_admin=\"${env:PW}\" user_b=\"${vault:b:password}\";");
+        file.put("ssl.keystore.password", "${file:" + directory.resolve("secrets") + ":store}");
+        file.put("ssl.key.password", "${dir:" + directory + ":key}");
+        file.put("node.id", "${env:ID}");
+
+        var config = load();
+
+        assertThat(config.originals())
+                .containsEntry(JAAS, "Module required user_admin=\"p$1\\w\" user_b=\"b!\";");
+        assertThat(config.findPassword("ssl.keystore.password")).contains("from-file");
+        assertThat(config.findPassword("ssl.key.password")).contains("from-directory");
+        assertThat(config.nodeId()).isEqualTo(7);
+        assertThat(config.warnings()).isEmpty();
+    }
+
+    @Test
+    void refusesAReferenceWithoutAValue() {
+        file.put(JAAS, "Module required user_admin=\"${env:UNSET}\";");
+
+        assertThatThrownBy(this::load)
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContainingAll(JAAS, "${env:UNSET}", "has no value");
+    }
+
+    @Test
+    void obeysTheAllowListOfTheEnvironmentProvider() {
+        file.put("config.providers.env.param.allowlist.pattern", "ID");
+        file.put("ssl.key.password", "${env:PW}");
+
+        assertThatThrownBy(this::load).hasMessageContaining("has no value");
+    }
+
+    @Test
+    void refusesToStartIfAProviderThrows() {
+        file.put("ssl.key.password", "${vault:sealed:password}");
+
+        assertThatThrownBy(this::load)
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContainingAll("ssl.key.password", "the vault is sealed");
+    }
+
+    @Test
+    void refusesAProviderClassThatIsMissing() {
+        file.put("config.providers.vault.class", "com.example.Missing");
+
+        assertThatThrownBy(this::load)
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContainingAll("config.providers.vault.class", "was not found");
+    }
+
+    @Test
+    void refusesAReferenceToAnUndeclaredProviderUnlessProvidersAreIgnored() {
+        file.clear();
+        file.put("ssl.key.password", "${env:PW}");
+
+        assertThatThrownBy(this::load).hasMessageContaining("add env to config.providers");
+        file.put("ignored.settings", "config.providers");
+        assertThat(load().findPassword("ssl.key.password")).contains("${env:PW}");
+    }
+
+    @Test
+    void resolvesAPasswordInADynamicChange() {
+        var changed = load().changedHere(Map.of("ssl.key.password", "${vault:new:password}"));
+
+        assertThat(changed.findPassword("ssl.key.password")).contains("new!");
+    }
+
+    @Test
+    void doesNotLetADynamicChangeExposeAProvidersValue() {
+        var config = load();
+
+        assertThatThrownBy(() -> config.changedHere(Map.of("ssl.provider", "${env:PW}")))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("only passwords");
+    }
+}

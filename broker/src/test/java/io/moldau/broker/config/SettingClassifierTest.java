@@ -1,0 +1,110 @@
+package io.moldau.broker.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SettingClassifierTest {
+    private static Sources sources(String... pairs) {
+        var all = new ArrayList<>(List.of(pairs));
+        if (!pairs[0].startsWith("host.name")) {
+            all.add("listeners=EXTERNAL://:9092");
+            all.add("listener.security.protocol.map=EXTERNAL:PLAINTEXT");
+        }
+        return Sources.read(Optional.empty(), Map.of(), all);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "client.quota.callback.class=com.example.Quotas | would not be enforced",
+                "remote.log.storage.system.enable=true | remote storage could not be read",
+                "cordoned.log.dirs=/disk2 | would be placed in those directories",
+                "zookeeper.metadata.migration.enable=true | would not be migrated",
+                "host.name=127.0.0.1 | would listen on every interface",
+                "ssl.client.auht=required | did you mean ssl.client.auth?",
+                "SSL.CLIENT.AUTH=required | did you mean ssl.client.auth?",
+                "authoriser.class.name=x | did you mean authorizer.class.name?",
+                "listener.name.EXTERNAL.ssl.client.auth=required | name.external.ssl.client.auth?",
+                "listener.name.extenal.ssl.client.auth=required | name.external.ssl.client.auth?",
+                "listener.name.external.ssl.client.auht=required | did you mean ssl.client.auth?",
+                "listener.name.external.authorizer.class.name=x | cannot be set for one listener",
+            })
+    void refusesAProtectiveSettingUnlessItIsListedAsIgnored(String pair, String reason) {
+        String key = pair.substring(0, pair.indexOf('='));
+
+        assertThatThrownBy(() -> BrokerConfig.load(sources(pair)))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageStartingWith(key)
+                .hasMessageContaining(reason)
+                .hasMessageEndingWith("set ignored.settings=" + key + ".");
+        var config = BrokerConfig.load(sources(pair, "ignored.settings=" + key));
+        assertThat(config.originals()).doesNotContainKey(key);
+        assertThat(config.warnings())
+                .containsExactly(key + " has no effect: it is listed in ignored.settings.");
+    }
+
+    @Test
+    void namesAllRefusedSettingsAtOnce() {
+        var sources = sources("cordoned.log.dirs=*", "client.quota.callback.class=a.B");
+
+        assertThatThrownBy(() -> BrokerConfig.load(sources))
+                .hasMessageEndingWith(
+                        "ignored.settings=client.quota.callback.class,cordoned.log.dirs.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "remote.log.storage.system.enable=false",
+                "cordoned.log.dirs=",
+                "listener.name.unused.ssl.client.auth=required",
+                "listener.name.external.sasl.login.refresh.window.factor=0.5"
+            })
+    void startsWithAWarningWhereNothingIsLeftUnprotected(String pair) {
+        assertThat(BrokerConfig.load(sources(pair)).warnings())
+                .singleElement()
+                .asString()
+                .contains("has no effect");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cordoned.log.dirs",
+                "config.providers",
+                "config.providers.file.class",
+                "ssl.client.auht",
+                "listener.name.external.super.users"
+            })
+    void rejectsTheSameSettingsAsADynamicChange(String key) {
+        var changes = new ConfigChanges(BrokerConfig.load(Sources.none()));
+
+        var change = changes.broker(Map.of(), List.of(new ConfigChange.Step(OpType.SET, key, "x")));
+
+        assertThat(change).isInstanceOf(ConfigChange.Refused.class);
+    }
+
+    @Test
+    void showsNoValueThatMayBeASecret() {
+        var lines =
+                sources("ssl.key.password=hunter2", "my.plugin.token=hunter2", "num.partitions=3")
+                        .lines();
+
+        assertThat(lines.toString()).doesNotContain("hunter2");
+        assertThat(lines)
+                .filteredOn(line -> line.name().equals("num.partitions"))
+                .extracting(SettingLine::value)
+                .containsExactly(Optional.of("3"));
+    }
+}
