@@ -20,6 +20,7 @@
     <module>kafka-connect-4.3.1</module>
     <module>spring-kafka</module>
     <module>kafka-server-4.3.1</module>
+    <module>kafka-server-4.4.0</module>
     <module>kafka-tools-4.3.1</module>
     <module>kafka-tools-3.9.1</module>
     <module>kafka-tools-2.8.2</module>

@@ -1,0 +1,168 @@
+package io.moldau.chaos.dropin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.chaos.dropin.NodeProcess.Broker;
+import io.moldau.chaos.run.Acceptance;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Settings in the style of the common images give one cluster, and give an anonymous client and a
+/// node without credentials the access that they have on Kafka.
+///
+/// `-Dmoldau.dropin.broker=kafka` runs Apache Kafka on the same settings with the same assertions.
+class DropInIT {
+    private static final Broker BROKER =
+            Broker.valueOf(
+                    System.getProperty("moldau.dropin.broker", "moldau").toUpperCase(Locale.ROOT));
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final String TOPIC = "orders";
+
+    private final List<NodeProcess> processes = new ArrayList<>();
+
+    enum Access {
+        FULL,
+        NOT_AUTHENTICATED,
+        NOT_AUTHORIZED
+    }
+
+    record Style(String name, int subnet, Access anonymous, boolean admitsStrangers) {}
+
+    static Stream<Style> styles() {
+        return Stream.of(
+                        new Style("apache-combined", 31, Access.FULL, true),
+                        new Style("apache-isolated", 32, Access.FULL, true),
+                        new Style("apache-ssl", 33, Access.NOT_AUTHENTICATED, false),
+                        new Style("apache-sasl", 34, Access.NOT_AUTHENTICATED, false),
+                        new Style("cp-kafka", 35, Access.NOT_AUTHORIZED, false),
+                        new Style("bitnami", 36, Access.NOT_AUTHENTICATED, false),
+                        new Style("testcontainers", 37, Access.FULL, true),
+                        new Style("strimzi", 38, Access.NOT_AUTHENTICATED, false))
+                .filter(style -> style.name().matches(System.getProperty("moldau.dropin", ".*")))
+                .filter(style -> BROKER == Broker.MOLDAU || !style.name().equals("bitnami"));
+    }
+
+    @AfterEach
+    void stopNodes() {
+        processes.forEach(NodeProcess::close);
+    }
+
+    @ParameterizedTest
+    @MethodSource("styles")
+    void formsOneClusterWithKafkasAccess(Style style) throws Exception {
+        // given
+        var directory = Acceptance.emptied(Acceptance.work().resolve("drop-in-" + style.name()));
+        var deployment = new Deployment(style.name(), directory, style.subnet());
+
+        // when
+        for (int id : deployment.nodes()) {
+            processes.add(NodeProcess.start(BROKER, deployment.home(id), deployment.node(id)));
+        }
+
+        // then
+        assertOneCluster(deployment);
+        assertThat(accessOf(deployment.anonymousClient(deployment.brokers())))
+                .isEqualTo(style.anonymous());
+        assertThat(admitsStranger(deployment)).isEqualTo(style.admitsStrangers());
+    }
+
+    private void assertOneCluster(Deployment deployment) throws Exception {
+        var brokers = deployment.brokers();
+        for (int id : brokers) {
+            await("broker " + id + " lists all brokers")
+                    .atMost(PATIENCE)
+                    .failFast(this::assertAllRun)
+                    .ignoreExceptionsInstanceOf(ExecutionException.class)
+                    .until(() -> brokersOf(deployment, id).equals(brokers));
+        }
+        try (var admin = Admin.create(deployment.authenticatedClient(brokers))) {
+            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) brokers.size()))).all().get();
+        }
+        // Each record goes through another bootstrap broker.
+        for (int id : brokers) {
+            var client = deployment.authenticatedClient(List.of(id));
+            try (var producer =
+                    new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+                producer.send(new ProducerRecord<>(TOPIC, "through " + id)).get();
+            }
+        }
+        try (var admin = Admin.create(deployment.authenticatedClient(brokers))) {
+            var partition = new TopicPartition(TOPIC, 0);
+            var end = admin.listOffsets(Map.of(partition, OffsetSpec.latest()));
+            assertThat(end.partitionResult(partition).get().offset()).isEqualTo(brokers.size());
+        }
+    }
+
+    private void assertAllRun() throws Exception {
+        for (var node : processes) {
+            assertThat(node.process().isAlive()).as(node.logText()).isTrue();
+        }
+    }
+
+    private static List<Integer> brokersOf(Deployment deployment, int bootstrap) throws Exception {
+        try (var admin = Admin.create(deployment.authenticatedClient(List.of(bootstrap)))) {
+            var cluster = admin.describeCluster(new DescribeClusterOptions().timeoutMs(3000));
+            return cluster.nodes().get().stream().map(Node::id).sorted().toList();
+        }
+    }
+
+    private static Access accessOf(Map<String, Object> client) throws Exception {
+        try (var admin = Admin.create(client)) {
+            var options = new DescribeTopicsOptions().timeoutMs(4000);
+            admin.describeTopics(List.of(TOPIC), options).allTopicNames().get();
+            return Access.FULL;
+        } catch (ExecutionException failed) {
+            return switch (failed.getCause()) {
+                case AuthorizationException _ -> Access.NOT_AUTHORIZED;
+                // A SASL listener closes the connection of a client that skips the handshake.
+                case AuthenticationException _, TimeoutException _ -> Access.NOT_AUTHENTICATED;
+                case null, default -> throw failed;
+            };
+        }
+    }
+
+    private boolean admitsStranger(Deployment deployment) throws Exception {
+        var stranger =
+                NodeProcess.start(
+                        BROKER, deployment.home(Deployment.STRANGER), deployment.stranger());
+        processes.add(stranger);
+        int broker = deployment.brokers().getFirst();
+        await("the stranger is listed or rejected")
+                .atMost(PATIENCE)
+                .ignoreExceptionsInstanceOf(ExecutionException.class)
+                .until(() ->
+                        wasRejected(stranger)
+                                || brokersOf(deployment, broker).contains(Deployment.STRANGER));
+        return brokersOf(deployment, broker).contains(Deployment.STRANGER);
+    }
+
+    /// Kafka's broker exits when it cannot register in time. Moldau's keeps trying, and the node
+    /// that it dials logs the rejection.
+    private boolean wasRejected(NodeProcess stranger) throws Exception {
+        return BROKER == Broker.KAFKA
+                ? !stranger.process().isAlive()
+                : processes.getFirst().logText().contains("a connection was refused");
+    }
+}
