@@ -129,7 +129,8 @@ final class PeerCertificates implements PeerEngines {
     private SSLContext load() throws IOException, GeneralSecurityException {
         var chain = certificates(files.certificateChain());
         var pem = PemKeys.toPkcs8(Files.readString(files.privateKey(), ISO_8859_1));
-        var key = CertificateUtils.getPrivateKey(new ByteArrayInputStream(pem.getBytes(ISO_8859_1)));
+        var key =
+                CertificateUtils.getPrivateKey(new ByteArrayInputStream(pem.getBytes(ISO_8859_1)));
         if (chain.length == 0 || !belongTogether(chain[0].getPublicKey(), key)) {
             throw new GeneralSecurityException(
                     "%s is not the key of %s"

@@ -34,7 +34,8 @@ public final class PeerSecret {
     private static final String ALGORITHM = "HmacSHA256";
 
     // Part of the protocol: nodes with other values derive another secret from one password.
-    private static final byte[] SALT = "moldau port between nodes".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SALT =
+            "moldau port between nodes".getBytes(StandardCharsets.US_ASCII);
     private static final int ITERATIONS = 16_384;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -58,7 +59,8 @@ public final class PeerSecret {
     /// The secret of nodes that share a SASL password. The password may be short, so it is
     /// stretched: a guess against a recorded proof costs more than one against SCRAM.
     public static PeerSecret ofPassword(String password) {
-        var spec = new PBEKeySpec(password.toCharArray(), SALT, ITERATIONS, PROOF_BYTES * Byte.SIZE);
+        var spec =
+                new PBEKeySpec(password.toCharArray(), SALT, ITERATIONS, PROOF_BYTES * Byte.SIZE);
         try {
             var key = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(spec);
             return new PeerSecret(HexFormat.of().formatHex(key.getEncoded()), true);

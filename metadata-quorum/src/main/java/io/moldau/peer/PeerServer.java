@@ -61,7 +61,8 @@ public final class PeerServer implements AutoCloseable {
         protection.secret().ifPresent(_ -> gates.add(new SecretGate(protection)));
         protection.tls().ifPresent(_ -> gates.add(new TlsGate(protection)));
         port.pipeline().addLast(connections);
-        (protection.isSecretInsideTls() ? gates.reversed() : gates).forEach(port.pipeline()::addLast);
+        (protection.isSecretInsideTls() ? gates.reversed() : gates)
+                .forEach(port.pipeline()::addLast);
         return port;
     }
 

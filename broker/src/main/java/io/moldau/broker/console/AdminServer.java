@@ -36,10 +36,9 @@ import org.slf4j.LoggerFactory;
 /// - `GET /segments?topic=NAME`: what will become of the segments of a topic's partitions here
 ///
 /// It asks for no password, hence loopback by default, and some pages for [OwnMachine] alone.
-/// [AllowedHosts] keeps web pages from reading it through a browser.
-/// Nobody waits for another's connection, since each request has a thread of its own; what takes
-/// long, and may wait for a partition, is computed once at a time. [#LIMITS] bounds what clients
-/// may hold.
+/// [AllowedHosts] keeps web pages from reading it through a browser. Nobody waits for another's
+/// connection, since each request has a thread of its own; what takes long, and may wait for a
+/// partition, is computed once at a time. [#LIMITS] bounds what clients may hold.
 public final class AdminServer implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AdminServer.class);
 
@@ -124,7 +123,12 @@ public final class AdminServer implements AutoCloseable {
         route("/metrics", exchange -> oneByOne(() -> metrics(exchange)));
         own(
                 "/clients",
-                _ -> json(ClientPage.of(node().nodeId(), node().clients(), node().pushedSummaries())));
+                _ ->
+                        json(
+                                ClientPage.of(
+                                        node().nodeId(),
+                                        node().clients(),
+                                        node().pushedSummaries())));
         own("/admins", _ -> new Answer(200, TEXT, admins()));
         own("/denials", _ -> json(DenialsPage.of(node().nodeId(), node().denials())));
         own("/groups", this::story);
@@ -268,7 +272,10 @@ public final class AdminServer implements AutoCloseable {
     private Answer safeToStop() {
         var verdict =
                 SafeToStop.judge(
-                        node().nodeId(), node().image(), node().quorum(), node()::minInsyncReplicas);
+                        node().nodeId(),
+                        node().image(),
+                        node().quorum(),
+                        node()::minInsyncReplicas);
         Map<String, Object> map = verdict.asMap();
         return new Answer(verdict.isSafe() ? 200 : 503, JSON, Json.of(map) + "\n");
     }

@@ -35,11 +35,13 @@ final class EngineSettings {
             if (!hasKeyStore(interBroker)) {
                 throw new InvalidSettingException(LOCATION + " is not set");
             }
-            interBroker.settings().forEach((name, value) -> {
-                if (name.startsWith("ssl.keystore.") || name.equals("ssl.key.password")) {
-                    text.put(name, value);
-                }
-            });
+            interBroker
+                    .settings()
+                    .forEach((name, value) -> {
+                        if (name.startsWith("ssl.keystore.") || name.equals("ssl.key.password")) {
+                            text.put(name, value);
+                        }
+                    });
         }
         text.remove(FACTORY);
         text.entrySet()

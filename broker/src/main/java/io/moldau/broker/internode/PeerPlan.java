@@ -115,8 +115,10 @@ public final class PeerPlan {
         var cluster = facts.cluster();
         try {
             return PeerProtection.of(
-                    cluster.tls().map(tls -> new PeerTls(tls.certificate(), tls.key(), tls.trusted())),
-                    cluster.secret().map(secret -> new PeerSecret(secret.read(), secret.required())));
+                    cluster.tls()
+                            .map(tls -> new PeerTls(tls.certificate(), tls.key(), tls.trusted())),
+                    cluster.secret()
+                            .map(secret -> new PeerSecret(secret.read(), secret.required())));
         } catch (UncheckedIOException unusable) {
             throw new InvalidSettingException(
                     "%s; check cluster.tls.certificate, cluster.tls.key and cluster.tls.trusted."

@@ -37,7 +37,8 @@ class AdminHostTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"localhost:9644", "10.1.2.3:9644", "[::1]:9644", "KAFKA_1.", "kafka_1:1"})
+    @ValueSource(
+            strings = {"localhost:9644", "10.1.2.3:9644", "[::1]:9644", "KAFKA_1.", "kafka_1:1"})
     void itLivesButIsNotReady(String host) throws IOException {
         assertThat(get("/livez", host)).startsWith("HTTP/1.1 200");
         assertThat(get("/readyz", host)).startsWith("HTTP/1.1 503");
@@ -45,7 +46,13 @@ class AdminHostTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"web.example:9644", "localhost.example", "127.0.0.1.example", "kafka_1.example"})
+    @ValueSource(
+            strings = {
+                "web.example:9644",
+                "localhost.example",
+                "127.0.0.1.example",
+                "kafka_1.example"
+            })
     void aForeignHostIsRejectedOnLoopback(String host) throws IOException {
         for (var path : List.of("/livez", "/metrics", "/segments", "/clients", "/admins")) {
             assertThat(get(path, host)).startsWith("HTTP/1.1 403").contains("admin.allowed.hosts");

@@ -63,7 +63,10 @@ import org.junit.jupiter.api.Test;
 class AdminServerTest {
     private final Node node = new Node();
     private final AdminServer server =
-            AdminServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), new AllowedHosts(List.of("kafka_1"), List.of()), CompletableFuture.completedFuture(node));
+            AdminServer.open(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    new AllowedHosts(List.of("kafka_1"), List.of()),
+                    CompletableFuture.completedFuture(node));
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<Socket> others = new ArrayList<>();
 

@@ -99,7 +99,8 @@ public class ListenerProtectionTest {
         var alias = source.aliases().nextElement();
         var jks = KeyStore.getInstance("JKS");
         jks.load(null, null);
-        jks.setKeyEntry(alias, source.getKey(alias, password), password, source.getCertificateChain(alias));
+        jks.setKeyEntry(
+                alias, source.getKey(alias, password), password, source.getCertificateChain(alias));
         try (var out = Files.newOutputStream(keys.resolve("one.jks"))) {
             jks.store(out, password);
         }
@@ -223,7 +224,8 @@ public class ListenerProtectionTest {
 
     @Test
     void withAnAuthorizerAClientsCertificateIsNotANodes() {
-        var superUsers = "ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/U\nsuper.users=User:a; User:TWO";
+        var superUsers =
+                "ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/U\nsuper.users=User:a; User:TWO";
         var port = serve(node(MUTUAL, certificate("one"), AUTHORIZER, superUsers));
 
         assertAccepted(node(MUTUAL, certificate("two")), port);
@@ -288,13 +290,20 @@ public class ListenerProtectionTest {
         var port = serve(node(MUTUAL, certificate("elsewhere")));
 
         assertRejected(node(MUTUAL, certificate("two")), port);
-        assertAccepted(node(MUTUAL, certificate("two"), "ssl.endpoint.identification.algorithm="), port);
+        assertAccepted(
+                node(MUTUAL, certificate("two"), "ssl.endpoint.identification.algorithm="), port);
     }
 
     @Test
     void protocolsAndCiphersApply() {
         var cipher = "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_%s";
-        var port = serve(node(MUTUAL, certificate("one"), "ssl.enabled.protocols=TLSv1.2", cipher.formatted("256_GCM_SHA384")));
+        var port =
+                serve(
+                        node(
+                                MUTUAL,
+                                certificate("one"),
+                                "ssl.enabled.protocols=TLSv1.2",
+                                cipher.formatted("256_GCM_SHA384")));
 
         assertAccepted(node(MUTUAL, certificate("two")), port);
         assertRejected(node(MUTUAL, certificate("two"), "ssl.enabled.protocols=TLSv1.3"), port);
@@ -325,8 +334,10 @@ public class ListenerProtectionTest {
 
     @Test
     void explicitKeysMayHaveTheTraditionalFormButMustMatch() {
-        assertAccepted(node(explicit("rsa.crt", "rsa.old")), serve(node(explicit("one.crt", "one.old"))));
-        assertThatThrownBy(() -> NodeSettings.plan(data, explicit("one.crt", "two.old"), "cluster.join"))
+        assertAccepted(
+                node(explicit("rsa.crt", "rsa.old")), serve(node(explicit("one.crt", "one.old"))));
+        assertThatThrownBy(() ->
+                        NodeSettings.plan(data, explicit("one.crt", "two.old"), "cluster.join"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("is not the key of");
     }
@@ -422,7 +433,13 @@ public class ListenerProtectionTest {
     @ParameterizedTest
     @ValueSource(strings = {"SSL", "SASL_PLAINTEXT", "SASL_SSL"})
     void optionalProtectionConnectsWithNodesBeforeAndAfterTheChange(String protocol) {
-        var settings = String.join("\n", MUTUAL, internal(protocol), certificate("one"), plain("internal", "pw"));
+        var settings =
+                String.join(
+                        "\n",
+                        MUTUAL,
+                        internal(protocol),
+                        certificate("one"),
+                        plain("internal", "pw"));
         var optional = node(settings, "cluster.protection=optional");
         var port = serve(optional);
 

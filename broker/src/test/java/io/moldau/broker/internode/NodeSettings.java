@@ -26,7 +26,8 @@ final class NodeSettings {
                 .lines()
                 .filter(line -> !line.isBlank())
                 .map(line -> line.split("=", 2))
-                .forEach(pair -> settings.compute(pair[0], (_, _) -> pair.length < 2 ? null : pair[1]));
+                .forEach(pair ->
+                        settings.compute(pair[0], (_, _) -> pair.length < 2 ? null : pair[1]));
         return PeerPlan.of(BrokerConfig.load(Sources.of(settings)));
     }
 

@@ -89,7 +89,8 @@ class PeerPolicyTest {
     void aLoneNodeStartsWithThePortOnLoopbackOrClosed() {
         assertThat(NodeSettings.plan(data, SASL_CLIENTS, "cluster.join", "cluster.listen"))
                 .matches(PeerPlan::movesToLoopback);
-        for (var join : List.of("cluster.join", "cluster.listen=192.0.2.1:9094\ncluster.join=192.0.2.1")) {
+        for (var join :
+                List.of("cluster.join", "cluster.listen=192.0.2.1:9094\ncluster.join=192.0.2.1")) {
             var plan = NodeSettings.plan(data, SASL_CLIENTS, join);
             assertThat(plan.policy().kind()).isEqualTo(Kind.CLOSED);
             assertThat(plan.protection().acceptsUnauthenticated()).isFalse();

@@ -73,7 +73,9 @@ class DeployedNodesIT {
                     pushed.countDown();
                 });
         collector.start();
-        Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost kafka_0 kafka_1 kafka_2 otel_1 other_1\n");
+        Files.writeString(
+                folder.resolve("hosts"),
+                "127.0.0.1 localhost kafka_0 kafka_1 kafka_2 otel_1 other_1\n");
         var authority = new Authority(folder.resolve("certificates"));
         var join =
                 IntStream.range(0, NODES)
@@ -84,10 +86,22 @@ class DeployedNodesIT {
             Files.writeString(folder.resolve("certificates/names"), "subjectAltName=DNS:" + host);
             var keyStore = Files.writeString(folder.resolve(host + ".pem"), authority.issue());
             int port = Acceptance.freePort();
-            var listeners = "PLAINTEXT://" + host + ":" + port + ",SSL://" + host + ":" + Acceptance.freePort();
+            var listeners =
+                    "PLAINTEXT://"
+                            + host
+                            + ":"
+                            + port
+                            + ",SSL://"
+                            + host
+                            + ":"
+                            + Acceptance.freePort();
             nodes.add(
                     BrokerProcess.of(
-                            Launch.bare(Acceptance.executable(), folder.resolve(host), port, environment())
+                            Launch.bare(
+                                            Acceptance.executable(),
+                                            folder.resolve(host),
+                                            port,
+                                            environment())
                                     .withOverrides(
                                             "log.dirs=data",
                                             "listeners=" + listeners,
@@ -102,7 +116,8 @@ class DeployedNodesIT {
                                             "ssl.truststore.type=PEM",
                                             "ssl.truststore.location=" + authority.trusted(),
                                             "otel.metric.export.interval=2000",
-                                            "otel.exporter.otlp.endpoint=http://otel_1:" + collector.getAddress().getPort())));
+                                            "otel.exporter.otlp.endpoint=http://otel_1:"
+                                                    + collector.getAddress().getPort())));
         }
     }
 
@@ -120,7 +135,12 @@ class DeployedNodesIT {
         IntStream.range(0, NODES).forEach(i -> awaitStatus(i, "/readyz", 200));
         assertThat(pushed.await(1, TimeUnit.MINUTES)).isTrue();
         var bootstrap = "kafka_0:" + nodes.getFirst().port();
-        var tool = start(Acceptance.executable().toString(), "clients", "--bootstrap-server", bootstrap);
+        var tool =
+                start(
+                        Acceptance.executable().toString(),
+                        "clients",
+                        "--bootstrap-server",
+                        bootstrap);
         var output = tool.inputReader().lines().toList();
         assertThat(tool.waitFor()).as(output.toString()).isZero();
 
@@ -137,7 +157,11 @@ class DeployedNodesIT {
         // A certificate is still verified against a name with an underscore.
         var misnamed =
                 BrokerProcess.of(
-                        Launch.bare(Acceptance.executable(), folder.resolve("misnamed"), 0, environment())
+                        Launch.bare(
+                                        Acceptance.executable(),
+                                        folder.resolve("misnamed"),
+                                        0,
+                                        environment())
                                 .withOverrides(
                                         "log.dirs=data",
                                         "listeners=PLAINTEXT://127.0.0.1:0",
@@ -150,15 +174,18 @@ class DeployedNodesIT {
         nodes.add(misnamed);
         misnamed.launch();
         await().atMost(SETTLES)
-                .untilAsserted(() -> assertThat(misnamed.logText()).contains("names [kafka_0], not other_1"));
+                .untilAsserted(() ->
+                        assertThat(misnamed.logText()).contains("names [kafka_0], not other_1"));
     }
 
     /// The command of the manifest's preStop hook, with this node's admin port.
     private Process preStop(int index) throws IOException {
-        var manifest = Files.readString(Acceptance.checkout().resolve("deploy/kubernetes/moldau.yaml"));
+        var manifest =
+                Files.readString(Acceptance.checkout().resolve("deploy/kubernetes/moldau.yaml"));
         int begin = manifest.indexOf("- |\n", manifest.indexOf("preStop:")) + "- |\n".length();
         var script = manifest.substring(begin, manifest.indexOf("- wait-until-safe"));
-        return start("bash", "-c", script, "wait-until-safe", adminPorts.get(index).toString(), "300");
+        return start(
+                "bash", "-c", script, "wait-until-safe", adminPorts.get(index).toString(), "300");
     }
 
     private Process start(String... command) throws IOException {
@@ -169,7 +196,10 @@ class DeployedNodesIT {
     }
 
     private void awaitStatus(int index, String path, int expected) {
-        await(path).atMost(SETTLES).ignoreExceptions().until(() -> status(index, path), status -> status == expected);
+        await(path)
+                .atMost(SETTLES)
+                .ignoreExceptions()
+                .until(() -> status(index, path), status -> status == expected);
     }
 
     private int status(int index, String path) throws IOException {

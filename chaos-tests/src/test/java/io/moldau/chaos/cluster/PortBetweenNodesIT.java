@@ -110,16 +110,21 @@ class PortBetweenNodesIT {
             nodes.add(
                     BrokerProcess.of(
                             Launch.bare(version.executable(), home, ports.get(i).plain(), password)
-                                    .withArguments("--config", file.toString(), "--admin-user", "admin")));
+                                    .withArguments(
+                                            "--config", file.toString(), "--admin-user", "admin")));
         }
         nodes.forEach(BrokerProcess::launch);
         nodes.forEach(BrokerProcess::awaitServing);
         var bootstrap = addresses(ports.stream().map(Ports::sasl));
         var login = authority.login("admin", "admins-own");
         try (var open = new ClusterView(nodes.getFirst().bootstrap())) {
-            await().atMost(RECOVERS).until(() -> !open.admin().describeUserScramCredentials().users().get().isEmpty());
+            await().atMost(RECOVERS)
+                    .until(() ->
+                            !open.admin().describeUserScramCredentials().users().get().isEmpty());
             open.awaitNodes(NODES);
-            open.create(new NewTopic(TOPIC, NODES, (short) NODES).configs(Map.of("min.insync.replicas", "2")));
+            open.create(
+                    new NewTopic(TOPIC, NODES, (short) NODES)
+                            .configs(Map.of("min.insync.replicas", "2")));
         }
         var producers = new Producers(bootstrap, TOPIC, NODES, login);
         try (producers;
@@ -130,7 +135,8 @@ class PortBetweenNodesIT {
             version.runs(Version.TODAYS);
             for (int i = 0; i < NODES; i++) {
                 restart(i, view, producers);
-                assertThat(nodes.get(i).logText()).containsPattern("ERROR.*founded without protection");
+                assertThat(nodes.get(i).logText())
+                        .containsPattern("ERROR.*founded without protection");
                 assertThat(metrics(i)).contains("moldau_cluster_port_unprotected 1");
             }
             for (var mode : List.of("optional", "required")) {
@@ -139,7 +145,8 @@ class PortBetweenNodesIT {
                     restart(i, view, producers);
                     assertThat(metrics(i))
                             .contains(
-                                    "moldau_cluster_port_unprotected " + (mode.equals("optional") ? 1 : 0),
+                                    "moldau_cluster_port_unprotected "
+                                            + (mode.equals("optional") ? 1 : 0),
                                     "moldau_certificate_days_left{listener=\"cluster.listen\"}");
                 }
             }
@@ -169,7 +176,10 @@ class PortBetweenNodesIT {
 
     private void assertStrangerIsRejected() {
         var launch =
-                Launch.of(Acceptance.executable(), folder.resolve("stranger"), Acceptance.freePort())
+                Launch.of(
+                                Acceptance.executable(),
+                                folder.resolve("stranger"),
+                                Acceptance.freePort())
                         .withOverrides(
                                 "cluster.listen=127.0.0.1:" + Acceptance.freePort(),
                                 "cluster.join=127.0.0.1:" + ports.get(1).cluster(),
@@ -178,7 +188,8 @@ class PortBetweenNodesIT {
         nodes.add(stranger);
         stranger.launch();
         await().atMost(RECOVERS)
-                .untilAsserted(() -> assertThat(nodes.get(1).logText()).contains("it does not speak TLS"));
+                .untilAsserted(
+                        () -> assertThat(nodes.get(1).logText()).contains("it does not speak TLS"));
         try (var view = new ClusterView(nodes.getFirst().bootstrap())) {
             assertThat(ClusterView.get(view.admin().describeCluster().nodes())).hasSize(NODES);
         }
