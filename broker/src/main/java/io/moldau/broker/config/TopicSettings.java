@@ -165,8 +165,8 @@ final class TopicSettings {
                             ofInt(
                                             "min.insync.replicas",
                                             1,
-                                            "So many replicas must be in sync before a record with"
-                                                    + " acks=all is accepted.")
+                                            "The number of in-sync replicas that a write with acks=all"
+                                                    + " requires, capped by the replication factor.")
                                     .allowing(Range.atLeast(1)),
                             plain("min.insync.replicas")),
                     behind(

@@ -42,7 +42,7 @@ public record SafeToStop(List<String> offline, List<String> tooFew, String quoru
                 int left = partition.isr().size() - 1;
                 if (left == 0) {
                     offline.add(name(topic, i));
-                } else if (left < least && least <= replicas(partition)) {
+                } else if (left < Math.min(least, replicas(partition))) {
                     tooFew.add(name(topic, i));
                 }
             }

@@ -42,7 +42,7 @@ final class Appends {
 
     /// See [Partition#append]; this node leads.
     void append(ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {
-        if (all && !hasEnoughReplicas()) {
+        if (all && replica.view().isUnderMinIsr()) {
             reply.accept(tooFewReplicas(Errors.NOT_ENOUGH_REPLICAS));
             return;
         }
@@ -77,13 +77,6 @@ final class Appends {
                     answer(copy.lastOffset() + 1, all, timeoutMs, result, reply);
             case AppendResult.Refused _ -> reply.accept(result);
         }
-    }
-
-    /// Whether `acks=all` can be promised now: enough replicas are in sync for
-    /// `min.insync.replicas`.
-    private boolean hasEnoughReplicas() {
-        var now = replica.view();
-        return now.image().isr().size() >= now.minIsr();
     }
 
     @SuppressWarnings("CatchingUnchecked") // An error leaves the log as much in doubt.
@@ -163,8 +156,9 @@ final class Appends {
         var now = replica.view();
         return refused(
                 error,
-                "%s has %s replicas in sync, min.insync.replicas is %s"
-                        .formatted(context.name(), now.image().isr().size(), now.minIsr()));
+                "%s has %s replicas in sync, the effective min.insync.replicas is %s"
+                        .formatted(
+                                context.name(), now.image().isr().size(), now.effectiveMinIsr()));
     }
 
     static AppendResult storageFailure(String message) {

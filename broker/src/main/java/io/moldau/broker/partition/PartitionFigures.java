@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// What one partition of this node is like at one moment.
 ///
-/// @param minInSync `min.insync.replicas`
+/// @param minInSync `min.insync.replicas`, capped by the number of replicas
 /// @param isLeaderPreferred whether the first replica leads
 /// @param logStartOffset -1 while the log is not open, as are the other offsets and the size: an
 ///   idle log is not opened to be looked at
@@ -56,7 +56,7 @@ public record PartitionFigures(
                 image.leader() == nodeId,
                 image.replicas().size(),
                 image.isr().size(),
-                partition.replica().view().minIsr(),
+                partition.replica().view().effectiveMinIsr(),
                 image.leader() == image.replicas().getFirst(),
                 log == null ? -1 : log.logStartOffset(),
                 log == null ? -1 : partition.highWatermark(),

@@ -128,7 +128,7 @@ final class LeaderRole implements Role {
                                 context.name().partition(),
                                 context.nodeId());
         run(new LeaderEvent.MetadataChanged(view.image(), view.nodes(), view.minIsr()));
-        if (view.image().isr().size() < view.minIsr()) {
+        if (view.isUnderMinIsr()) {
             listener.onTooFewInSync();
         }
         listener.onFollowersMoved();

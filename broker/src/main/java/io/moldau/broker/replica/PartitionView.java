@@ -6,4 +6,14 @@ import io.moldau.metadata.PartitionImage;
 /// What one image of the metadata says of a partition and of the nodes that keep it.
 ///
 /// @param minIsr `min.insync.replicas` of the topic
-public record PartitionView(PartitionImage image, NodeEpochs nodes, int minIsr) {}
+public record PartitionView(PartitionImage image, NodeEpochs nodes, int minIsr) {
+    /// The ISR size that `acks=all` requires: `min.insync.replicas`, capped by the number of
+    /// replicas.
+    public int effectiveMinIsr() {
+        return Math.min(minIsr, image.replicas().size());
+    }
+
+    public boolean isUnderMinIsr() {
+        return image.isr().size() < effectiveMinIsr();
+    }
+}

@@ -53,11 +53,11 @@ class SafeToStopTest {
     }
 
     @Test
-    void aMinimumThatNobodyCouldReachKeepsNobodyFromStopping() {
+    void aMinimumAboveTheReplicationFactorRequiresEveryReplica() {
         minInsyncReplicas = 5;
         create("orders", List.of(1, 2, 3));
 
-        assertThat(verdict(1).tooFew()).isEmpty();
+        assertThat(verdict(1).tooFew()).containsExactly("orders-0");
     }
 
     @Test

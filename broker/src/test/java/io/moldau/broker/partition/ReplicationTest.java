@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicationTest {
@@ -209,6 +210,36 @@ class ReplicationTest {
 
         // then
         assertThat(errorOf(waiting)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    }
+
+    /// The expected errors are those of Kafka 4.4.0.
+    @ParameterizedTest(name = "{0} replicas, {1} in sync, min.insync.replicas={2}: {3}")
+    @CsvSource({
+        "1, 1, 2, NONE",
+        "1, 1, 4, NONE",
+        "2, 2, 3, NONE",
+        "2, 1, 1, NONE",
+        "2, 1, 3, NOT_ENOUGH_REPLICAS",
+        "3, 3, 4, NONE",
+        "3, 2, 2, NONE",
+        "3, 2, 4, NOT_ENOUGH_REPLICAS"
+    })
+    void theReplicationFactorCapsMinIsr(int replicas, int inSync, int minIsr, Errors expected) {
+        // given
+        rig.requireInSync(minIsr);
+        var nodes = IntStream.rangeClosed(1, replicas).mapToObj(rig::start).toList();
+        rig.createTopic(IntStream.rangeClosed(1, replicas).boxed().toArray(Integer[]::new));
+        assertThat(errorOf(nodes.getFirst().produce(true, "a"))).isEqualTo(Errors.NONE);
+        if (inSync < replicas) {
+            nodes.getLast().close();
+            rig.fence(replicas);
+        }
+
+        // when
+        var error = errorOf(nodes.getFirst().produce(true, "b"));
+
+        // then
+        assertThat(error).isEqualTo(expected);
     }
 
     @Test
