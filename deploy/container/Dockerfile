@@ -11,6 +11,8 @@ COPY deploy/target/moldau.aot /usr/local/bin/moldau.aot
 USER moldau
 ENV KAFKA_LOG_DIRS=/tmp/kafka-logs
 VOLUME /tmp/kafka-logs
+# Where the apache/kafka and Bitnami images expect a mounted settings file.
+ENV MOLDAU_CONFIG_SEARCH=/mnt/shared/config/server.properties:/bitnami/kafka/config/server.properties
 
 # Clients, and the other nodes.
 EXPOSE 9092 9094
