@@ -4,6 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigChange;
 import io.moldau.broker.config.ConfigChange.Step;
 import io.moldau.broker.config.ConfigChanges;
+import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigOp;
@@ -214,13 +215,21 @@ public final class SettingChanges {
         if (!resource.equals(self)) {
             return applyIfPermitted(command, after, validateOnly);
         }
-        var changed = settings.get().changedHere(after);
-        return CompletableFuture.supplyAsync(() -> trial.apply(changed), Futures.ASIDE)
+        return CompletableFuture.supplyAsync(() -> rejectionOf(after), Futures.ASIDE)
                 .thenCompose(refusal ->
                         refusal.isEmpty()
                                 ? applyIfPermitted(command, after, validateOnly)
                                 : CompletableFuture.completedFuture(
                                         new Reply(Errors.INVALID_REQUEST, refusal.get())));
+    }
+
+    /// May block: it calls config providers and reads files.
+    private Optional<String> rejectionOf(Map<String, String> own) {
+        try {
+            return trial.apply(settings.get().changedHere(own));
+        } catch (InvalidSettingException invalid) {
+            return Optional.of(invalid.getMessage());
+        }
     }
 
     /// As in Kafka, the policy receives the entries that the request names and whose value changes,

@@ -2,12 +2,17 @@ package io.moldau.broker.config;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Resolves the placeholders in the settings that were changed for this node while it runs.
 ///
 /// Only passwords are resolved. DescribeConfigs returns every other value, so a client that may
 /// alter configs could otherwise read any file or variable of the node.
 final class DynamicSecrets {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DynamicSecrets.class);
+
     private record Resolved(Map<String, String> written, Map<String, String> values) {}
 
     private final ConfigProviders providers;
@@ -16,7 +21,7 @@ final class DynamicSecrets {
     /// from here, so that the thread that applies metadata does not wait for a provider.
     private volatile Resolved validated = new Resolved(Map.of(), Map.of());
 
-    private volatile Resolved applied = validated;
+    private volatile @Nullable Resolved applied;
 
     DynamicSecrets(ConfigProviders providers) {
         this.providers = providers;
@@ -40,13 +45,27 @@ final class DynamicSecrets {
 
     /// Resolves the settings that the metadata has for this node.
     ///
-    /// @throws InvalidSettingException if a placeholder cannot be resolved
+    /// @return the previous values if a placeholder in a later change cannot be resolved
+    /// @throws InvalidSettingException if one cannot be resolved at the start
     Map<String, String> apply(Map<String, String> written) {
-        var known = validated;
-        if (!applied.written().equals(written)) {
-            applied = known.written().equals(written) ? known : resolve(written);
+        var previous = applied;
+        if (previous != null && previous.written().equals(written)) {
+            return previous.values();
         }
-        return applied.values();
+        var next = validated;
+        try {
+            next = next.written().equals(written) ? next : resolve(written);
+        } catch (InvalidSettingException unresolved) {
+            if (previous == null) {
+                throw unresolved;
+            }
+            LOGGER.atError()
+                    .addKeyValue("reason", unresolved.getMessage())
+                    .log("dynamic settings of this node not applied; keeping the previous ones");
+            next = new Resolved(Map.copyOf(written), previous.values());
+        }
+        applied = next;
+        return next.values();
     }
 
     private Resolved resolve(Map<String, String> written) {

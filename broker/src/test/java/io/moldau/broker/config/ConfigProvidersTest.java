@@ -3,13 +3,21 @@ package io.moldau.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.AlterConfigs;
+import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.MetadataMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigData;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.provider.ConfigProvider;
 import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
 import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
@@ -134,6 +142,33 @@ class ConfigProvidersTest {
         var changed = load().changedHere(Map.of("ssl.key.password", "${vault:new:password}"));
 
         assertThat(changed.findPassword("ssl.key.password")).contains("new!");
+    }
+
+    @Test
+    void keepsThePreviousPasswordIfAChangeCannotBeResolvedAndDoesNotRestartWithIt() {
+        file.put("node.id", "1");
+        var service = new ConfigService(load());
+        var first = withKeyPassword(ClusterImage.empty(), "${vault:new:password}");
+        var second = withKeyPassword(first, "${vault:sealed:password}");
+        service.start(first);
+
+        service.published(first, second);
+
+        assertThat(service.current().findPassword("ssl.key.password")).contains("new!");
+        assertThatThrownBy(() -> new ConfigService(load()).start(second))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("sealed");
+    }
+
+    private static ClusterImage withKeyPassword(ClusterImage image, String text) {
+        var node = new ConfigResource(ConfigResource.Type.BROKER, "1");
+        var change = MetadataCommand.ConfigChange.set("ssl.key.password", text);
+        var registration =
+                RegisterNode.lone(1, new Uuid(1, 1), Uuid.randomUuid(), List.of(), null, -1);
+        return MetadataMachine.decide(
+                        new AlterConfigs(node, List.of(change), false),
+                        MetadataMachine.decide(registration, image).image())
+                .image();
     }
 
     @Test
