@@ -40,12 +40,12 @@ final class AccessSettings {
                                     + " opens."),
                     unset(
                             "create.topic.policy.class.name",
-                            ConfigDef.Type.STRING,
+                            ConfigDef.Type.CLASS,
                             "A CreateTopicPolicy plug-in that validates every new topic, including"
                                     + " automatically created and internal topics."),
                     unset(
                             "alter.config.policy.class.name",
-                            ConfigDef.Type.STRING,
+                            ConfigDef.Type.CLASS,
                             "An AlterConfigPolicy plug-in that validates every configuration change"
                                     + " and the configuration of every new topic."),
                     ofInt(

@@ -20,8 +20,10 @@ final class ClusterSettings {
                                     ConfigDef.Type.STRING,
                                     "Where the other nodes reach this one, as HOST:PORT; everything"
                                             + " between nodes goes over this one port. If not set:"
-                                            + " the host of the first listener, port 9094; a node"
-                                            + " without cluster.join goes on without it when that"
+                                            + " the controller listener with Kafka's KRaft settings, or"
+                                            + " port 9700 + node.id mod 100 on a broker-only node;"
+                                            + " otherwise the host of the first listener, port 9094. A node"
+                                            + " without peers goes on without it when that"
                                             + " port is taken.")
                             .allowing(ClusterKeys.ADDRESS),
                     unset(

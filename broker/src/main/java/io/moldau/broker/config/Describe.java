@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
@@ -60,8 +59,7 @@ final class Describe {
                 layers.synonyms(SettingTable.fallbacks(setting.name()));
         return entry(
                 setting,
-                layers.value(setting)
-                        .map(value -> ConfigDef.convertToString(value, setting.type())),
+                layers.value(setting).map(setting::text),
                 synonyms,
                 setting.updateMode() == UpdateMode.READ_ONLY);
     }

@@ -23,12 +23,15 @@ final class KafkaKeys {
                 "has no effect: the metadata quorum is built in and has its own timing and"
                         + " snapshots",
                 """
-                broker.heartbeat.interval.ms controller.performance.* controller.quorum.*
+                broker.heartbeat.interval.ms controller.performance.*
+                controller.quorum.append.linger.ms controller.quorum.auto.join.enable
+                controller.quorum.election.* controller.quorum.fetch.*
+                controller.quorum.request.timeout.ms controller.quorum.retry.backoff.ms
                 controller.socket.timeout.ms initial.broker.registration.timeout.ms
                 internal.metadata.* metadata.log.max.record.bytes.between.snapshots
                 metadata.log.max.snapshot.interval.ms metadata.log.segment.bytes
                 metadata.log.segment.ms metadata.max.idle.interval.ms metadata.max.retention.bytes
-                metadata.max.retention.ms process.roles server.max.startup.time.ms
+                metadata.max.retention.ms server.max.startup.time.ms
                 """);
         ignore(
                 "has no effect: offsets and transactions are stored in the metadata quorum, on a"
@@ -57,7 +60,7 @@ final class KafkaKeys {
                 sasl.oauthbearer.client.credentials.* sasl.oauthbearer.header.urlencode
                 sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.scope
                 sasl.oauthbearer.token.endpoint.url socket.connection.setup.timeout.max.ms
-                socket.connection.setup.timeout.ms ssl.endpoint.identification.algorithm
+                socket.connection.setup.timeout.ms
                 """);
         ignore(
                 "has no effect: it tunes a thread pool or queue of Kafka that this broker does not"
@@ -138,6 +141,10 @@ final class KafkaKeys {
                 "remote.log.storage.system.enable",
                 "is not supported: records in remote storage could not be read, and all new"
                         + " records would stay on local disks");
+        REFUSED.put(
+                "sasl.server.callback.handler.class",
+                "applies only to one mechanism of one listener, as in Kafka: set"
+                        + " listener.name.LISTENER.MECHANISM.sasl.server.callback.handler.class");
         REFUSED.put(
                 "zookeeper.metadata.migration.enable",
                 "is not supported: the metadata in ZooKeeper would not be migrated");

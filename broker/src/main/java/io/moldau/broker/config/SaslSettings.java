@@ -56,12 +56,12 @@ final class SaslSettings {
                                     + " listener that has it never accepts unsigned tokens."),
                     ofType(
                             "sasl.oauthbearer.jwt.validator.class",
-                            ConfigDef.Type.STRING,
+                            ConfigDef.Type.CLASS,
                             "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator",
                             "The JwtValidator plug-in that validates OAUTHBEARER tokens."),
                     ofType(
                             "principal.builder.class",
-                            ConfigDef.Type.STRING,
+                            ConfigDef.Type.CLASS,
                             "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
                             "The KafkaPrincipalBuilder plug-in that builds the principal of a"
                                     + " connection, on listeners of every protocol."),
@@ -148,20 +148,19 @@ final class SaslSettings {
     /// Kafka reads these only as `listener.name.NAME.MECHANISM.KEY`.
     ///
     /// All settings that name a class are read-only, so a client cannot make the broker load one.
-    /// Their type is STRING because `ConfigDef` would look for a CLASS outside `plugin.path`.
     static final List<Setting> PER_MECHANISM_ONLY =
             List.of(
                     unset(
                             "sasl.server.callback.handler.class",
-                            ConfigDef.Type.STRING,
+                            ConfigDef.Type.CLASS,
                             "The AuthenticateCallbackHandler plug-in that verifies credentials."),
                     unset(
                             "sasl.login.class",
-                            ConfigDef.Type.STRING,
+                            ConfigDef.Type.CLASS,
                             "The Login plug-in for GSSAPI or a custom mechanism."),
                     unset(
                             "sasl.login.callback.handler.class",
-                            ConfigDef.Type.STRING,
+                            ConfigDef.Type.CLASS,
                             "The callback handler of the login for GSSAPI or a custom mechanism."));
 
     private SaslSettings() {}

@@ -103,9 +103,19 @@ public record Setting(
     ///
     /// @throws ConfigException in Kafka's words: the name, the value and what is allowed
     Object parse(String text) {
-        Object value = ConfigDef.parseType(name, text, type);
+        Object value = ConfigDef.parseType(name, text, valueType());
         allowed.ifPresent(validator -> validator.ensureValid(name, value));
         return value;
+    }
+
+    /// The text of a value that [#parse] returned.
+    String text(Object value) {
+        return ConfigDef.convertToString(value, valueType());
+    }
+
+    /// A class stays a name until [Plugins] loads it: `ConfigDef` would not search `plugin.path`.
+    private ConfigDef.Type valueType() {
+        return type == ConfigDef.Type.CLASS ? ConfigDef.Type.STRING : type;
     }
 
     Optional<Object> typedDefault() {

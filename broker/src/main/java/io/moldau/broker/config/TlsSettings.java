@@ -138,7 +138,7 @@ final class TlsSettings {
                                     + " this is explicitly false."),
                     unset(
                             "ssl.engine.factory.class",
-                            ConfigDef.Type.STRING,
+                            ConfigDef.Type.CLASS,
                             "The SslEngineFactory plug-in that creates the TLS engines of listeners."),
                     unset(
                             "security.providers",

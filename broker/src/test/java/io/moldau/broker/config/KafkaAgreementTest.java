@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.TopicConfig;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +24,7 @@ class KafkaAgreementTest {
     private static final Set<String> OTHER_DEFAULT =
             Set.of(
                     "node.id",
+                    "process.roles",
                     "num.io.threads",
                     "num.network.threads",
                     "controller.listener.names",
@@ -33,6 +33,8 @@ class KafkaAgreementTest {
     private static final Set<String> OTHER_RANGE =
             Set.of(
                     "authorizer.class.name",
+                    "controller.quorum.bootstrap.servers",
+                    "controller.quorum.voters",
                     "node.id",
                     "broker.id",
                     "broker.session.timeout.ms",
@@ -44,6 +46,9 @@ class KafkaAgreementTest {
     private static final Set<String> FIXED_AT_START =
             Set.of(
                     "config.providers",
+                    "principal.builder.class",
+                    "ssl.endpoint.identification.algorithm",
+                    "ssl.engine.factory.class",
                     "listeners",
                     "listener.security.protocol.map",
                     "num.io.threads",
@@ -158,10 +163,7 @@ class KafkaAgreementTest {
     private static Stream<String> differs(Setting ours, Known kafka) {
         var differences = difference(kafka, ours.type().toString(), kafka.type());
         if (!OTHER_DEFAULT.contains(kafka.name())) {
-            var value =
-                    ours.typedDefault()
-                            .map(known -> ConfigDef.convertToString(known, ours.type()))
-                            .orElse("<null>");
+            var value = ours.typedDefault().map(ours::text).orElse("<null>");
             differences =
                     Stream.concat(differences, difference(kafka, value, kafka.defaultValue()));
         }
