@@ -32,6 +32,7 @@ public final class Main implements Callable<Integer>, InSession {
     private static final List<String> COMMANDS =
             List.of(
                     "start",
+                    "check",
                     "dev",
                     "topics",
                     "groups",
@@ -91,6 +92,7 @@ public final class Main implements Callable<Integer>, InSession {
             case "top" -> new TopCommand();
             case "users" -> new UsersCommand();
             case "acls" -> new AclsCommand();
+            case "check" -> new CheckCommand();
             case "strays" -> new StraysCommand();
             case "generate" -> new GenerateCommand();
             default -> throw new IllegalArgumentException("no command " + name);

@@ -55,6 +55,7 @@ public final class BrokerNode implements AutoCloseable {
     private ClusterDuties duties;
     private Endpoint endpoint;
     private AccessPlugins accessPlugins;
+    private boolean isFirstStart;
 
     private BrokerNode(BrokerConfig config, Clock clock) {
         this.config = config;
@@ -75,6 +76,9 @@ public final class BrokerNode implements AutoCloseable {
         var node = new BrokerNode(config, clock);
         try {
             node.open(answers);
+            if (node.isFirstStart) {
+                FirstUsers.seed(node.quorum, config.initialUsers());
+            }
             FirstUsers.ensure(node.quorum, users);
             node.accessPlugins.start(node.config, node.clusterId(), node.listeners());
             return node;
@@ -95,14 +99,16 @@ public final class BrokerNode implements AutoCloseable {
         boolean isKnown = ClusterPart.isKnown(config);
         var security = opened(ClientSecurity.open(config, () -> quorum.image(), isKnown, clock));
         accessPlugins = opened(new AccessPlugins(config));
-        var directories = DataDirectories.open(config, clock);
+        var plan = StartPlan.of(config);
+        var directories = DataDirectories.open(config, plan.data(), clock);
         opened.push(directories);
+        isFirstStart = directories.identity().isEmpty();
         boolean clean =
                 LastStop.keptAll(config.metadataDir(), directories.closedInOrder())
                         && directories.areTheSame();
-        var peerPolicy = PeerPort.check(config);
         var admin = opened(AdminPort.open(config));
-        cluster = opened(ClusterPart.start(config, directories.identity(), failure));
+        cluster =
+                opened(ClusterPart.start(config, plan.cluster(), directories.identity(), failure));
         config = cluster.config().withNodeId(cluster.nodeId());
         quorum = cluster.quorum();
         directories.claim(clusterId(), nodeId(), config.metadataDir(), cluster.directoryId());
@@ -191,7 +197,7 @@ public final class BrokerNode implements AutoCloseable {
                         groups,
                         new GroupLags(partitions, quorum.offsets()),
                         security.certificates(),
-                        new PeerPortView(peerPolicy, cluster::link, clock),
+                        new PeerPortView(plan.peers().policy(), cluster::link, clock),
                         failure);
         opened(admin.serve(view));
         pushMetrics(view);

@@ -108,9 +108,9 @@ final class ClusterPart implements AutoCloseable {
     /// @param failure completed when the node cannot go on
     static ClusterPart start(
             BrokerConfig config,
+            ClusterPlan plan,
             Optional<MetaProperties> identity,
             CompletableFuture<String> failure) {
-        var plan = ClusterPlan.of(config);
         var listen = plan.config().cluster().listen();
         if (!listen.equals(config.cluster().listen())) {
             LOGGER.atInfo()

@@ -75,13 +75,12 @@ public record ClusterPlan(
                                 settings, config.metadataDir(), config.cluster().listen().port()));
     }
 
-    /// Sentences for an operator: the role, the cluster, and the port between nodes.
+    /// Sentences for an operator: the role and the cluster.
     public List<String> describe() {
         var cluster = config.cluster();
         var lines = new ArrayList<String>();
         lines.add("Role: %s.".formatted(config.role().description()));
         lines.add(stored.map(ClusterPlan::reopens).orElseGet(() -> forms(cluster)));
-        lines.add("Port between nodes: %s.".formatted(cluster.listen()));
         if (stored.filter(known -> known.port().isEmpty()).isPresent()) {
             errorIfAlone().ifPresent(lines::add);
         }

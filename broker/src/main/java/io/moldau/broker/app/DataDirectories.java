@@ -43,19 +43,18 @@ final class DataDirectories implements AutoCloseable {
     private Optional<Generation> generation;
     private boolean registered;
 
-    private DataDirectories(BrokerConfig config, Clock clock) {
+    private DataDirectories(BrokerConfig config, DataInspection inspection, Clock clock) {
         this.config = config;
         this.clock = clock;
-        this.inspection = DataInspection.of(config);
+        this.inspection = inspection;
         this.generation = inspection.generation();
     }
 
-    /// Inspects the directories, then creates what is missing and locks all of them.
+    /// Creates the directories that are missing and locks all of them.
     ///
-    /// @throws StartupException [DataInspection] rejects them, one is in use, or one that the node
-    ///   cannot do without cannot be written
-    static DataDirectories open(BrokerConfig config, Clock clock) {
-        var opened = new DataDirectories(config, clock);
+    /// @throws StartupException one is in use, or one that the node needs cannot be written
+    static DataDirectories open(BrokerConfig config, DataInspection inspection, Clock clock) {
+        var opened = new DataDirectories(config, inspection, clock);
         try {
             opened.open();
             return opened;

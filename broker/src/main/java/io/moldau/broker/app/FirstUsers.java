@@ -1,15 +1,23 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.api.SaltedPasswords;
+import io.moldau.broker.config.InitialUser;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand.EnsureUser;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SaltedCredential;
 import io.moldau.metadata.UserImage;
 import io.moldau.quorum.MetadataQuorum;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +27,8 @@ final class FirstUsers implements ImageListener {
 
     /// A new cluster keeps users a moment after its first node has registered.
     private static final long SOON_MS = 10_000;
+
+    private static final int ITERATIONS = 8192;
 
     private final MetadataQuorum quorum;
     private final List<UserImage> users;
@@ -46,6 +56,28 @@ final class FirstUsers implements ImageListener {
             return;
         }
         first.made.completeOnTimeout(null, SOON_MS, TimeUnit.MILLISECONDS).join();
+    }
+
+    /// Creates the users of a new cluster. In a cluster that has users it does nothing, so that a
+    /// node that joins does not bring back a deleted one.
+    static void seed(MetadataQuorum quorum, List<InitialUser> initial) {
+        if (!quorum.image().users().isEmpty()) {
+            return;
+        }
+        var credentials = new TreeMap<String, Map<ScramMechanism, SaltedCredential>>();
+        for (var user : initial) {
+            var mechanism = ScramMechanism.fromMechanismName(user.mechanism());
+            var password = user.password().value().getBytes(StandardCharsets.UTF_8);
+            credentials
+                    .computeIfAbsent(user.name(), _ -> new HashMap<>())
+                    .put(mechanism, SaltedPasswords.credential(mechanism, ITERATIONS, password));
+        }
+        ensure(
+                quorum,
+                credentials.entrySet().stream()
+                        .map(user ->
+                                new UserImage(user.getKey(), Map.copyOf(user.getValue()), false))
+                        .toList());
     }
 
     @Override

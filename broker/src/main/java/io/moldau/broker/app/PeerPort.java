@@ -19,14 +19,8 @@ final class PeerPort {
 
     private PeerPort() {}
 
-    /// Validates the settings at the start, since a lone node opens the port only later.
-    ///
     /// @throws io.moldau.broker.config.InvalidSettingException if the node must not start
-    static PeerPolicy check(BrokerConfig config) {
-        return plan(config).policy();
-    }
-
-    private static PeerPlan plan(BrokerConfig config) {
+    static PeerPlan plan(BrokerConfig config) {
         try {
             return PeerPlan.of(config);
         } catch (IllegalStateException | UncheckedIOException unreadable) {

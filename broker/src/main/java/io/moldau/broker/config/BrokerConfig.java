@@ -141,6 +141,11 @@ public final class BrokerConfig {
         return Map.copyOf(originals);
     }
 
+    /// The SCRAM users that the environment names for a new cluster.
+    public List<InitialUser> initialUsers() {
+        return start.initialUsers();
+    }
+
     /// The loader of the classes that settings name.
     public Plugins plugins() {
         return Plugins.of(getList(Plugins.PATH));

@@ -9,6 +9,10 @@ import java.util.Optional;
 public record SettingLine(
         String name, Optional<String> value, String source, SettingEffect effect) {
 
+    public boolean isFromFile() {
+        return source.equals(StartSettings.FILE);
+    }
+
     Optional<String> message(SettingEffect.Status status) {
         return effect.status() == status ? effect.message(name) : Optional.empty();
     }

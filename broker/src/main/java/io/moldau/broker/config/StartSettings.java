@@ -27,7 +27,7 @@ record StartSettings(
         DynamicSecrets dynamicSecrets) {
 
     static final String OVERRIDE = "--override";
-    private static final String FILE = "the settings file";
+    static final String FILE = "the settings file";
 
     /// @throws InvalidSettingException if a setting is refused or has an invalid value
     static StartSettings read(Sources sources) {

@@ -45,7 +45,8 @@ public final class PeerPlan {
         return plan;
     }
 
-    private static boolean isLoopback(HostPort listen) {
+    /// Whether a port that is bound to `listen` is unreachable from other machines.
+    public static boolean isLoopback(HostPort listen) {
         if (listen.host().isEmpty()) {
             return false;
         }

@@ -168,8 +168,7 @@ class ClusterPlanTest {
                 .containsExactly(
                         "Role: broker only.",
                         "Waits for the cluster at h1:9093 (controller.quorum.voters) and joins it;"
-                                + " never founds one.",
-                        "Port between nodes: :9704.");
+                                + " never founds one.");
     }
 
     @Test

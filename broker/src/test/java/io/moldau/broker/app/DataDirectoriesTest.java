@@ -209,7 +209,9 @@ class DataDirectoriesTest {
         copy(root.resolve("backup"), b);
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            try (var directories = DataDirectories.open(config(Map.of(), a, b), Clock.system())) {
+            var config = config(Map.of(), a, b);
+            try (var directories =
+                    DataDirectories.open(config, DataInspection.of(config), Clock.system())) {
                 assertThat(directories.areTheSame()).isFalse();
             }
         }

@@ -1,0 +1,82 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.config.Authorizers;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.HostPort;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.ListenerSpec;
+import io.moldau.broker.internode.PeerPlan;
+import io.moldau.broker.security.ListenerSecurity;
+import java.util.ArrayList;
+import java.util.List;
+
+/// One port that a node would open, and the clients that could use it.
+///
+/// @param name the listener's name, `cluster` or `admin`
+/// @param access a description for an operator
+public record PortAccess(String name, HostPort address, String access) {
+    private static final String ANONYMOUS = "anyone, as User:ANONYMOUS";
+
+    /// Validates the client listeners and describes them. Opens no socket.
+    ///
+    /// @throws InvalidSettingException if a listener could not serve clients
+    public static List<PortAccess> ofListeners(BrokerConfig config) {
+        return config.listeners().stream()
+                .map(spec ->
+                        new PortAccess(
+                                spec.name(),
+                                new HostPort(spec.host(), spec.port()),
+                                authentication(spec, config) + "; " + authorization(config)))
+                .toList();
+    }
+
+    /// The port between nodes and the admin port.
+    public static List<PortAccess> ofNode(StartPlan plan) {
+        var cluster = plan.cluster().config().cluster();
+        var between =
+                plan.peers().movesToLoopback()
+                        ? new HostPort("127.0.0.1", cluster.listen().port())
+                        : cluster.listen();
+        var ports = new ArrayList<PortAccess>();
+        ports.add(new PortAccess("cluster", between, plan.peers().policy().description()));
+        cluster.admin()
+                .ifPresent(admin ->
+                        ports.add(
+                                new PortAccess(
+                                        "admin",
+                                        admin,
+                                        "anyone, read-only; pages that name clients or users only"
+                                                + " from this machine")));
+        return ports;
+    }
+
+    /// Whether only processes on the node's own machine can connect.
+    public boolean isLoopback() {
+        return PeerPlan.isLoopback(address);
+    }
+
+    private static String authentication(ListenerSpec spec, BrokerConfig config) {
+        var sasl = "SASL " + String.join(" or ", ListenerSecurity.validate(spec, config));
+        var clientAuth = String.valueOf(config.securityOf(spec).get("ssl.client.auth"));
+        boolean needsCertificate = clientAuth.equalsIgnoreCase("required");
+        return switch (spec.securityProtocol()) {
+            case PLAINTEXT -> ANONYMOUS + "; not encrypted";
+            case SSL -> (needsCertificate ? "a trusted certificate" : ANONYMOUS) + "; encrypted";
+            case SASL_PLAINTEXT -> sasl + "; not encrypted";
+            case SASL_SSL ->
+                    sasl + (needsCertificate ? " and a trusted certificate" : "") + "; encrypted";
+        };
+    }
+
+    private static String authorization(BrokerConfig config) {
+        if (config.find(Authorizers.SETTING).isEmpty()) {
+            return "no authorizer, so everything is allowed";
+        }
+        return Authorizers.plugin(config)
+                .map("authorized by %s"::formatted)
+                .orElse(
+                        config.getBoolean("allow.everyone.if.no.acl.found")
+                                ? "ACLs apply, and resources without one are open"
+                                : "ACLs apply");
+    }
+}

@@ -1,0 +1,94 @@
+package io.moldau.cli;
+
+import io.moldau.broker.app.PortAccess;
+import io.moldau.broker.config.SettingLine;
+import io.moldau.cli.text.Json;
+import io.moldau.cli.text.Table;
+import java.util.LinkedHashMap;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "check",
+        description = {
+            "Shows what start would do with the same options, without starting or writing anything:",
+            "the effect of each setting, the cluster that the node joins, and access to each port."
+        })
+final class CheckCommand extends MoldauCommand {
+    @Mixin private SettingsOptions settings;
+
+    @Option(
+            names = "--format",
+            paramLabel = "table|json",
+            defaultValue = "table",
+            description = "for people or for programs")
+    private AdminCommand.Format format;
+
+    @Override
+    int run() {
+        var report = CheckReport.of(settings.sources(System.getenv()));
+        if (format == AdminCommand.Format.JSON) {
+            printJson(report);
+        } else {
+            printText(report);
+        }
+        if (report.failure().isPresent()) {
+            throw report.failure().get();
+        }
+        return ExitStatus.OK;
+    }
+
+    private void printJson(CheckReport report) {
+        var lines = new Table("setting", "effect", "source", "value", "reason");
+        for (var line : report.settings()) {
+            lines.row(
+                    line.name(),
+                    line.effect().status(),
+                    line.source(),
+                    line.value().orElse(null),
+                    line.effect().reason().isEmpty() ? null : line.effect().reason());
+        }
+        var json = new LinkedHashMap<String, Object>();
+        json.put("settings", lines.asObjects());
+        json.put("cluster", report.cluster());
+        json.put("ports", ports(report.ports()).asObjects());
+        json.put("error", report.failure().map(CliException::getMessage).orElse(null));
+        session().out().println(Json.of(json));
+    }
+
+    private void printText(CheckReport report) {
+        var out = session().out();
+        var lines = new Table("setting", "effect", "detail");
+        report.settings()
+                .forEach(line -> lines.row(line.name(), line.effect().status(), detail(line)));
+        if (!lines.isEmpty()) {
+            out.println(lines.asText(session()::bold));
+        }
+        if (!report.ports().isEmpty()) {
+            out.println(ports(report.ports()).asText(session()::bold));
+        }
+        report.cluster().forEach(sentence -> out.println(Table.printable(sentence)));
+    }
+
+    private static String detail(SettingLine line) {
+        var reason = line.effect().reason();
+        var text = reason.isEmpty() ? line.value().orElse("(hidden)") : reason;
+        return line.isFromFile() || line.source().equals(line.name())
+                ? text
+                : "%s (from %s)".formatted(text, line.source());
+    }
+
+    private static Table ports(List<PortAccess> ports) {
+        var table = new Table("port", "address", "reachableFrom", "access");
+        for (var port : ports) {
+            table.row(
+                    port.name(),
+                    port.address(),
+                    port.isLoopback() ? "this machine" : "the network",
+                    port.access());
+        }
+        return table;
+    }
+}

@@ -1,0 +1,48 @@
+package io.moldau.cli;
+
+import io.moldau.broker.app.AccessCheck;
+import io.moldau.broker.app.PortAccess;
+import io.moldau.broker.app.StartPlan;
+import io.moldau.broker.app.StartupException;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.SettingLine;
+import io.moldau.broker.config.Sources;
+import io.moldau.broker.security.SecurityProviders;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// What a start with some settings would do, as far as that can be known without starting.
+///
+/// @param cluster sentences on the role and the cluster; empty if the start fails before that
+/// @param failure the first reason for which the start would fail, with its exit status
+record CheckReport(
+        List<SettingLine> settings,
+        List<String> cluster,
+        List<PortAccess> ports,
+        Optional<CliException> failure) {
+
+    /// Runs the checks in the order of a start.
+    static CheckReport of(Sources sources) {
+        var settings = new ArrayList<SettingLine>();
+        var cluster = new ArrayList<String>();
+        var ports = new ArrayList<PortAccess>();
+        CliException failure = null;
+        try {
+            settings.addAll(sources.lines());
+            var config = BrokerConfig.load(sources);
+            SecurityProviders.install(config);
+            ports.addAll(PortAccess.ofListeners(config));
+            AccessCheck.validate(config);
+            var plan = StartPlan.of(config);
+            cluster.addAll(plan.cluster().describe());
+            ports.addAll(PortAccess.ofNode(plan));
+        } catch (InvalidSettingException invalid) {
+            failure = new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
+        } catch (StartupException rejected) {
+            failure = new CliException(rejected.reason().exitCode(), rejected.getMessage());
+        }
+        return new CheckReport(settings, cluster, ports, Optional.ofNullable(failure));
+    }
+}
