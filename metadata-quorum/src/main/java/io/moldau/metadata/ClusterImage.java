@@ -33,6 +33,10 @@ public final class ClusterImage {
     /// Since which groups of KIP-848 are served.
     public static final int CONSUMER_GROUPS_LEVEL = 3;
 
+    /// The level from which every transaction starts with a command, and pending transactional
+    /// offsets are ordered with the other commands of their group.
+    public static final int ORDERED_TRANSACTIONS_LEVEL = 5;
+
     /// What every cluster can do.
     static final int FIRST_FEATURE_LEVEL = 1;
 

@@ -8,9 +8,11 @@ package io.moldau.metadata;
 ///   [MetadataCommand.ChangeIsrs], [OffsetBlock] in snapshots, transactions
 /// - 3: users, access rules, quotas, groups of KIP-848
 /// - 4: partitions in which a producer's next transaction is expected
+/// - 5: no expected partitions; later offset commits and deletions take precedence over pending
+///   transactional offsets; aborting a predecessor's transaction uses an epoch of its own
 final class FeatureLevel {
     /// The highest that this build knows; it knows all below.
-    static final int NEWEST = 4;
+    static final int NEWEST = 5;
 
     private FeatureLevel() {}
 }

@@ -25,7 +25,9 @@ final class GroupDecisions {
 
     static Decision commit(OffsetBlock block, ClusterImage image) {
         var refusal = coordinatorRefusal(block.group(), block.coordinatorEpoch(), image);
-        return new Decision(image, refusal == null ? committed(block, image) : refusal);
+        return refusal == null
+                ? new Decision(PendingOffsets.afterCommit(block, image), committed(block, image))
+                : new Decision(image, refusal);
     }
 
     /// Topics that are gone were deleted while the commit was on its way.
@@ -43,7 +45,9 @@ final class GroupDecisions {
 
     static Decision delete(DeleteOffsets command, ClusterImage image) {
         var refusal = coordinatorRefusal(command.group(), command.coordinatorEpoch(), image);
-        return refusal == null ? done(image) : new Decision(image, refusal);
+        return refusal == null
+                ? done(PendingOffsets.afterOffsetDeletion(command, image))
+                : new Decision(image, refusal);
     }
 
     static Decision save(SaveGroup command, ClusterImage image) {
@@ -76,10 +80,11 @@ final class GroupDecisions {
         if (refusal != null) {
             return new Decision(image, refusal);
         }
+        var after = PendingOffsets.afterGroupDeletion(command.group(), image);
         return done(
                 image.group(command.group()) == null && image.consumerGroup(command.group()) == null
-                        ? image
-                        : new ImageEdit(image).removeGroup(command.group()).done());
+                        ? after
+                        : new ImageEdit(after).removeGroup(command.group()).done());
     }
 
     static @Nullable Refused coordinatorRefusal(

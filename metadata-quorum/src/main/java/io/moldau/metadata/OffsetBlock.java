@@ -15,7 +15,10 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -350,6 +353,42 @@ public final class OffsetBlock {
             run -= count;
             left -= count;
         }
+    }
+
+    /// The partitions that have an offset in this block.
+    Set<PartitionId> partitions() {
+        var partitions = new HashSet<PartitionId>();
+        read((topicId, rows) -> {
+            for (int row = 0; row < rows.count(); row++) {
+                partitions.add(new PartitionId(topicId, rows.partition(row)));
+            }
+        });
+        return partitions;
+    }
+
+    /// Returns a copy without the offsets of `removed`. Only for the block of a single commit.
+    OffsetBlock without(Set<PartitionId> removed) {
+        var kept = new LinkedHashMap<Uuid, List<PartitionCommit>>();
+        read((topicId, rows) -> {
+            for (int row = 0; row < rows.count(); row++) {
+                int partition = rows.partition(row);
+                if (!removed.contains(new PartitionId(topicId, partition))) {
+                    var value = rows.get(partition);
+                    kept.computeIfAbsent(topicId, _ -> new ArrayList<>())
+                            .add(
+                                    new PartitionCommit(
+                                            partition,
+                                            value.offset(),
+                                            value.leaderEpoch(),
+                                            value.metadata()));
+                }
+            }
+        });
+        var topics = new ArrayList<TopicCommits>();
+        kept.forEach((topicId, commits) -> topics.add(new TopicCommits(topicId, "", commits)));
+        return of(
+                new CommitOffsets(
+                        group, commitTimestampMs, expireTimestampMs, topics, coordinatorEpoch));
     }
 
     @Override

@@ -141,7 +141,8 @@ final class OffsetTable implements CommittedOffsets {
                     .open()
                     .offsets()
                     .values()
-                    .forEach(blocks -> blocks.forEach(block -> commit(block, before)));
+                    .forEach(
+                            commits -> commits.forEach(pending -> commit(pending.block(), before)));
         }
     }
 

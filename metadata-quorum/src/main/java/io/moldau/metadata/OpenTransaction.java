@@ -1,6 +1,7 @@
 package io.moldau.metadata;
 
 import java.util.Collection;
+import java.util.function.UnaryOperator;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
@@ -17,7 +18,7 @@ import org.pcollections.TreePVector;
 public record OpenTransaction(
         long startedAtMs,
         PSet<PartitionId> partitions,
-        PMap<String, PVector<OffsetBlock>> offsets) {
+        PMap<String, PVector<PendingCommit>> offsets) {
 
     static OpenTransaction begun(long nowMs) {
         return new OpenTransaction(nowMs, HashTreePSet.empty(), HashTreePMap.empty());
@@ -34,10 +35,29 @@ public record OpenTransaction(
                         startedAtMs, partitions, offsets.plus(group, TreePVector.empty()));
     }
 
-    OpenTransaction with(OffsetBlock block) {
-        var before = offsets.getOrDefault(block.group(), TreePVector.empty());
+    OpenTransaction with(PendingCommit commit) {
+        var group = commit.block().group();
+        var before = offsets.getOrDefault(group, TreePVector.empty());
         return new OpenTransaction(
-                startedAtMs, partitions, offsets.plus(block.group(), before.plus(block)));
+                startedAtMs, partitions, offsets.plus(group, before.plus(commit)));
+    }
+
+    /// Applies `change` to each commit of `group`, and removes commits that have no partition left.
+    /// The group remains part of the transaction.
+    OpenTransaction withChanged(String group, UnaryOperator<PendingCommit> change) {
+        var before = offsets.get(group);
+        if (before == null) {
+            return this;
+        }
+        var after =
+                before.stream()
+                        .map(change)
+                        .filter(commit -> !commit.partitions().isEmpty())
+                        .toList();
+        return after.equals(before)
+                ? this
+                : new OpenTransaction(
+                        startedAtMs, partitions, offsets.plus(group, TreePVector.from(after)));
     }
 
     /// Without the partitions of a topic that is gone.

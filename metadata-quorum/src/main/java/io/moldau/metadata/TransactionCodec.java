@@ -13,7 +13,10 @@ import io.moldau.metadata.TransactionImage.Past;
 import io.moldau.metadata.TransactionImage.Step;
 import io.moldau.proto.metadata.Producer;
 import io.moldau.proto.metadata.Transaction;
+import io.moldau.proto.metadata.Transaction.Open.CommitOrder;
+import io.moldau.proto.metadata.Transaction.Open.GroupCommits;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -171,12 +174,37 @@ final class TransactionCodec {
                         .setStartedAtMs(open.startedAtMs())
                         .addAllPartitions(ProtoValues.byTopic(open.partitions()));
         new TreeMap<>(open.offsets())
-                .forEach((group, blocks) ->
-                        proto.addOffsetsBuilder()
-                                .setGroup(group)
-                                .addAllBlocks(
-                                        blocks.stream().map(TransactionCodec::encode).toList()));
+                .forEach((group, commits) -> proto.addOffsets(encode(group, commits)));
         return proto.build();
+    }
+
+    private static GroupCommits encode(String group, List<PendingCommit> commits) {
+        var proto = GroupCommits.newBuilder().setGroup(group);
+        for (var commit : commits) {
+            proto.addBlocks(encode(commit.block()))
+                    .addOrdersBuilder()
+                    .setSequence(commit.sequence())
+                    .addAllSuperseded(ProtoValues.byTopic(commit.superseded()));
+        }
+        if (proto.getOrdersList().stream().allMatch(CommitOrder.getDefaultInstance()::equals)) {
+            proto.clearOrders(); // The format of the levels below 5.
+        }
+        return proto.build();
+    }
+
+    private static PVector<PendingCommit> decode(GroupCommits proto) {
+        var commits = new ArrayList<PendingCommit>();
+        for (int i = 0; i < proto.getBlocksCount(); i++) {
+            var block = decode(proto.getBlocks(i));
+            var order =
+                    i < proto.getOrdersCount()
+                            ? proto.getOrders(i)
+                            : CommitOrder.getDefaultInstance();
+            var partitions = new HashSet<>(block.partitions());
+            partitions.addAll(ProtoValues.partitions(order.getSupersededList()));
+            commits.add(new PendingCommit(block, order.getSequence(), partitions));
+        }
+        return TreePVector.from(commits);
     }
 
     static TransactionImage decode(Transaction proto) {
@@ -191,10 +219,9 @@ final class TransactionCodec {
     }
 
     private static OpenTransaction decode(Transaction.Open proto) {
-        var offsets = HashTreePMap.<String, PVector<OffsetBlock>>empty();
+        var offsets = HashTreePMap.<String, PVector<PendingCommit>>empty();
         for (var group : proto.getOffsetsList()) {
-            var blocks = group.getBlocksList().stream().map(TransactionCodec::decode).toList();
-            offsets = offsets.plus(group.getGroup(), TreePVector.from(blocks));
+            offsets = offsets.plus(group.getGroup(), decode(group));
         }
         return new OpenTransaction(
                 proto.getStartedAtMs(),

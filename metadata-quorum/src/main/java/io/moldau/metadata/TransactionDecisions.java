@@ -57,7 +57,16 @@ final class TransactionDecisions {
         var aborted = open == null ? image : withDecided(known, open, true, false, image);
         // Whoever does not say who it was is another process: its predecessor may not come back.
         var past = asked == null ? null : new Past(asked, Step.REPLACED);
-        return begun(command, successor(known.producer(), image), past, aborted);
+        var next = successor(known.producer(), image);
+        if (asked == null && known.open() != null && next.epoch() > 0 && skipsAbortEpoch(image)) {
+            next = successor(next, image);
+        }
+        return begun(command, next, past, aborted);
+    }
+
+    /// In Kafka the abort markers take one epoch, and the new producer gets the one after it.
+    private static boolean skipsAbortEpoch(ClusterImage image) {
+        return image.featureLevel() >= ClusterImage.ORDERED_TRANSACTIONS_LEVEL;
     }
 
     /// An answer may have been lost. Nobody else has begun since, or there were another past.
@@ -146,11 +155,8 @@ final class TransactionDecisions {
         for (var decided : image.transactions().decided()) {
             unmarked += decided.transactionalId().equals(transactionalId) ? 1 : 0;
         }
-        return unmarked >= (isExpecting(image) ? UNMARKED_MAX : UNMARKED_MAX_ONCE);
-    }
-
-    private static boolean isExpecting(ClusterImage image) {
-        return image.featureLevel() >= TransactionImage.EXPECTED_SINCE_LEVEL;
+        boolean isOld = image.featureLevel() < TransactionImage.EXPECTING_LEVEL;
+        return unmarked >= (isOld ? UNMARKED_MAX_ONCE : UNMARKED_MAX);
     }
 
     private static Refused unknown(String transactionalId) {
@@ -193,7 +199,8 @@ final class TransactionDecisions {
                     Errors.INVALID_TXN_STATE,
                     "Group %s is not part of the transaction.".formatted(block.group()));
         }
-        var after = new ImageEdit(image).put(known.with(open.with(block), command.nowMs()));
+        var pending = PendingOffsets.add(open, block, image);
+        var after = new ImageEdit(image).put(known.with(pending, command.nowMs()));
         return new Decision(after.done(), GroupDecisions.committed(block, image));
     }
 
@@ -234,18 +241,19 @@ final class TransactionDecisions {
                                 ? expectedAfter(open, known, decided)
                                 : TransactionImage.NONE_EXPECTED,
                         asked);
+        var ended = new ImageEdit(decided).producerIdTaken(next.producerId()).put(after).done();
         return accepted(
-                new ImageEdit(decided).producerIdTaken(next.producerId()).put(after).done(),
+                command.isCommit() ? PendingOffsets.afterTransaction(open, ended) : ended,
                 new Outcome.ProducerBegun(next));
     }
 
-    /// Most producers write to the same partitions again. One that has come to others instead is
-    /// expected nowhere for once, so that what it left is forgotten.
+    /// The partitions in which nodes of feature level 4 start the next transaction without a
+    /// command. This version never does, but must reach the same state while it is at that level.
     private static PSet<PartitionId> expectedAfter(
             OpenTransaction ended, TransactionImage known, ClusterImage decided) {
         var partitions = ended.partitions();
         boolean asExpected = known.expected().isEmpty() || known.expected().equals(partitions);
-        return isExpecting(decided)
+        return decided.featureLevel() == TransactionImage.EXPECTING_LEVEL
                         && asExpected
                         && partitions.size() <= EXPECTED_MAX
                         && known.producer().epoch() % EXPECTED_EPOCHS != EXPECTED_EPOCHS - 1

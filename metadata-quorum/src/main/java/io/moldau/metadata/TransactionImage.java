@@ -1,6 +1,7 @@
 package io.moldau.metadata;
 
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PSet;
@@ -11,8 +12,9 @@ import org.pcollections.PSet;
 /// @param timeoutMs how long a transaction of it may last
 /// @param changedAtMs when it was last heard of: wall-clock time of the node through which
 /// @param open null when no transaction is under way
-/// @param expected partitions in which its next transaction may begin without a command: those of
-///   the last ones. Until the metadata hears of that transaction it may have records there
+/// @param expected partitions in which a node of feature level 4 may have started the producer's
+///   next transaction without a command. Set only at that level, and cleared when that transaction
+///   ends
 /// @param past how the producer came to where it is; null for one that has just begun
 public record TransactionImage(
         String transactionalId,
@@ -23,8 +25,8 @@ public record TransactionImage(
         PSet<PartitionId> expected,
         @Nullable Past past) {
 
-    /// The feature level from which on transactions are expected.
-    static final int EXPECTED_SINCE_LEVEL = 4;
+    /// The only feature level at which the end of a transaction sets `expected`.
+    static final int EXPECTING_LEVEL = 4;
 
     static final PSet<PartitionId> NONE_EXPECTED = HashTreePSet.empty();
 
@@ -56,6 +58,12 @@ public record TransactionImage(
     /// The transaction that may be under way, whether the metadata has heard of it or not.
     @Nullable OpenTransaction underWay(long nowMs) {
         return open == null && !expected.isEmpty() ? begun(nowMs) : open;
+    }
+
+    /// The open transaction's offset commits for `group`, oldest first.
+    List<PendingCommit> pendingCommits(String group) {
+        var commits = open == null ? null : open.offsets().get(group);
+        return commits == null ? List.of() : commits;
     }
 
     /// The open transaction, or the next one.

@@ -11,8 +11,6 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
-import org.pcollections.PVector;
-import org.pcollections.TreePVector;
 
 /// The transactional producers of a cluster, their transactions, and what is left to do of those
 /// that have ended. Immutable, as the image that it is a part of.
@@ -23,8 +21,6 @@ public final class TransactionsImage {
                     HashTreePMap.empty(),
                     HashTreePMap.empty(),
                     HashTreePMap.empty());
-
-    private static final PVector<OffsetBlock> NO_BLOCKS = TreePVector.empty();
 
     private final PMap<String, TransactionImage> byId;
     private final PMap<Long, String> idsByProducer;
@@ -90,39 +86,60 @@ public final class TransactionsImage {
         return when + (past.step() == TransactionImage.Step.COMMITTED ? "Commit" : "Abort");
     }
 
-    /// Whether the producer's transaction may write to that partition.
+    /// Whether the partition is part of the producer's open transaction.
     public boolean includes(ProducerEpoch producer, PartitionId partition) {
         return includes(producer, List.of(partition));
     }
 
-    /// The same for several.
+    /// Whether all of the partitions are part of the producer's open transaction.
     public boolean includes(ProducerEpoch producer, Collection<PartitionId> partitions) {
         var transaction = ofProducer(producer.producerId());
         return transaction != null
                 && transaction.producer().equals(producer)
-                && transaction.mayWriteTo(partitions);
+                && transaction.open() != null
+                && transaction.open().partitions().containsAll(partitions);
+    }
+
+    /// Whether the producer has no open transaction, but a node of feature level 4 may have started
+    /// one in the partition without a command.
+    public boolean expects(ProducerEpoch producer, PartitionId partition) {
+        var transaction = ofProducer(producer.producerId());
+        return transaction != null
+                && transaction.producer().equals(producer)
+                && transaction.open() == null
+                && transaction.expected().contains(partition);
     }
 
     /// Partitions for which open transactions are to commit offsets of the group.
     public Set<PartitionId> unstable(String group) {
-        var ids = idsByGroup.get(group);
-        if (ids == null) {
+        if (!idsByGroup.containsKey(group)) {
             return Set.of();
         }
         var partitions = new HashSet<PartitionId>();
-        for (var id : ids) {
-            var transaction = byId.get(id);
-            if (transaction != null && transaction.open() != null) {
-                for (var block : transaction.open().offsets().getOrDefault(group, NO_BLOCKS)) {
-                    block.read((topicId, rows) -> {
-                        for (int row = 0; row < rows.count(); row++) {
-                            partitions.add(new PartitionId(topicId, rows.partition(row)));
-                        }
-                    });
-                }
-            }
+        for (var transaction : withGroup(group)) {
+            transaction
+                    .pendingCommits(group)
+                    .forEach(commit -> partitions.addAll(commit.partitions()));
         }
         return partitions;
+    }
+
+    /// Whether an open transaction has offsets of the group.
+    public boolean hasPendingOffsets(String group) {
+        return idsByGroup.containsKey(group)
+                && withGroup(group).stream()
+                        .anyMatch(transaction -> !transaction.pendingCommits(group).isEmpty());
+    }
+
+    /// The groups for which an open transaction has offsets.
+    public List<String> groupsWithPendingOffsets() {
+        return idsByGroup.keySet().stream().filter(this::hasPendingOffsets).toList();
+    }
+
+    /// The producers whose open transactions include the group.
+    List<TransactionImage> withGroup(String group) {
+        var ids = idsByGroup.get(group);
+        return ids == null ? List.of() : ids.stream().map(byId::get).toList();
     }
 
     // ---- changes ----

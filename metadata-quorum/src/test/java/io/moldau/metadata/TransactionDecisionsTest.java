@@ -235,8 +235,9 @@ class TransactionDecisionsTest {
         assertThat(error(join(producer, FIRST))).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     }
 
+    /// At the level at which nodes of the previous release start transactions without a command.
     private ProducerEpoch afterOneTransactionIn(PartitionId... partitions) {
-        state.apply(new RaiseFeatureLevel("", ClusterImage.FEATURE_LEVEL));
+        state.apply(new RaiseFeatureLevel("", TransactionImage.EXPECTING_LEVEL));
         var producer = begun();
         join(producer, partitions);
         var next = producer(end(producer, true));
@@ -245,14 +246,15 @@ class TransactionDecisionsTest {
     }
 
     @Test
-    void theNextTransactionMayWriteWhereTheLastOneDidWithoutAsking() {
+    void atLevel4TheNextTransactionIsExpectedInTheSamePartitionsAndIsNotOpen() {
         // when
         var producer = afterOneTransactionIn(FIRST);
 
         // then
-        assertThat(transactions().includes(producer, FIRST)).isTrue();
-        assertThat(transactions().includes(producer, SECOND)).isFalse();
-        assertThat(transactions().includes(producer.next(), FIRST)).isFalse();
+        assertThat(transactions().includes(producer, FIRST)).isFalse();
+        assertThat(transactions().expects(producer, FIRST)).isTrue();
+        assertThat(transactions().expects(producer, SECOND)).isFalse();
+        assertThat(transactions().expects(producer.next(), FIRST)).isFalse();
     }
 
     @Test
@@ -279,7 +281,7 @@ class TransactionDecisionsTest {
 
         // then
         assertThat(transactions().decided(producer).isCommit()).isFalse();
-        assertThat(transactions().includes(heir, FIRST)).isFalse();
+        assertThat(transactions().expects(heir, FIRST)).isFalse();
     }
 
     @Test
@@ -293,8 +295,8 @@ class TransactionDecisionsTest {
 
         // then
         assertThat(transactions().decided(producer).unmarked()).contains(FIRST, SECOND);
-        assertThat(transactions().includes(next, FIRST)).isFalse();
-        assertThat(transactions().includes(next, SECOND)).isFalse();
+        assertThat(transactions().expects(next, FIRST)).isFalse();
+        assertThat(transactions().expects(next, SECOND)).isFalse();
     }
 
     @Test
@@ -304,7 +306,7 @@ class TransactionDecisionsTest {
 
         // when
         int ended = 0;
-        while (transactions().includes(producer, FIRST)) {
+        while (transactions().expects(producer, FIRST)) {
             var next = producer(end(producer, true));
             mark(producer, FIRST);
             producer = next;
@@ -324,7 +326,7 @@ class TransactionDecisionsTest {
         state.apply(new DeleteTopic(id(1)));
 
         // then
-        assertThat(transactions().includes(producer, FIRST)).isFalse();
+        assertThat(transactions().expects(producer, FIRST)).isFalse();
     }
 
     @Test
@@ -394,5 +396,34 @@ class TransactionDecisionsTest {
         assertThat(List.of(whileOpen, whileUnmarked, whileYoung)).containsOnly(true);
         assertThat(transactions().get(ID)).isNull();
         assertThat(begun().producerId()).isGreaterThan(producer.producerId());
+    }
+
+    @Test
+    void aTransactionThatWasExpectedAtLevel4IsMarkedAtLevel5AndNoOtherIsExpected() {
+        // given
+        var producer = afterOneTransactionIn(FIRST);
+        state.apply(new RaiseFeatureLevel("", ClusterImage.ORDERED_TRANSACTIONS_LEVEL));
+
+        // when
+        var next = producer(end(producer, true));
+
+        // then
+        assertThat(transactions().decided(producer).unmarked()).containsExactly(FIRST);
+        assertThat(transactions().expects(next, FIRST)).isFalse();
+    }
+
+    @Test
+    void aNewProducerGetsTheEpochAfterThatOfTheAbortMarkers() {
+        // given
+        state.apply(new RaiseFeatureLevel("", ClusterImage.ORDERED_TRANSACTIONS_LEVEL));
+        var first = begun();
+        join(first, FIRST);
+
+        // when
+        var second = begun();
+
+        // then
+        assertThat(transactions().decided(first).markerEpoch()).isEqualTo(first.next().epoch());
+        assertThat(second).isEqualTo(first.next().next());
     }
 }

@@ -6,8 +6,11 @@ import static io.moldau.metadata.Images.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.MetadataCommand.BeginProducer;
+import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitInTransaction;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.DeleteGroup;
+import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.ForgetProducers;
@@ -17,12 +20,14 @@ import io.moldau.metadata.MetadataCommand.NoteMarkers;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
+import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -40,7 +45,39 @@ class TransactionsPropertyTest extends StateProperties {
     @Override
     @Provide
     Arbitrary<List<MetadataCommand>> commands() {
-        return command().list().ofMaxSize(80);
+        return command()
+                .list()
+                .ofMaxSize(80)
+                .map(TransactionsPropertyTest::mostlyInTheCurrentEpoch);
+    }
+
+    /// Gives three of four offset commits and ends the producer's current epoch. Otherwise two
+    /// transactions would rarely have pending offsets at the same time.
+    private static List<MetadataCommand> mostlyInTheCurrentEpoch(List<MetadataCommand> drawn) {
+        var state = initialState();
+        var commands = new ArrayList<MetadataCommand>();
+        for (var command : drawn) {
+            var next =
+                    commands.size() % 4 == 0
+                            ? command
+                            : inCurrentEpoch(command, state.image().transactions());
+            state.apply(next);
+            commands.add(next);
+        }
+        return commands;
+    }
+
+    private static MetadataCommand inCurrentEpoch(
+            MetadataCommand command, TransactionsImage known) {
+        return switch (command) {
+            case CommitInTransaction(var id, _, var joins, var offsets, var nowMs)
+                    when known.get(id) != null ->
+                    new CommitInTransaction(id, known.get(id).producer(), joins, offsets, nowMs);
+            case EndTransaction(var id, _, var isCommit, var nextEpoch, var nowMs)
+                    when known.get(id) != null ->
+                    new EndTransaction(id, known.get(id).producer(), isCommit, nextEpoch, nowMs);
+            default -> command;
+        };
     }
 
     private static Arbitrary<MetadataCommand> command() {
@@ -59,10 +96,13 @@ class TransactionsPropertyTest extends StateProperties {
                                 Combinators.combine(id, producer)
                                         .as((name, p) -> new BeginProducer(name, 1, p, 6))),
                         tuple(4, Combinators.combine(id, producer, number).as(Step::join)),
-                        tuple(4, Combinators.combine(id, producer, number).as(Step::commit)),
+                        tuple(8, Combinators.combine(id, producer, number).as(Step::commit)),
                         tuple(4, Combinators.combine(id, producer, number).as(Step::end)),
                         tuple(2, Combinators.combine(producer, number).as(Step::mark)),
                         tuple(1, id.map(name -> new ForgetProducers(List.of(name), 7))),
+                        tuple(2, number.map(n -> new CommitBlock(Step.block(n, 1_000 + n)))),
+                        tuple(1, number.map(Step::delete)),
+                        tuple(1, Arbitraries.just(new DeleteGroup("g", -1))),
                         tuple(1, number.map(n -> new DeleteTopic(id(n + 1)))),
                         tuple(1, number.map(n -> topic("t" + (n + 1), n + 1, 2, 1)))));
     }
@@ -83,10 +123,23 @@ class TransactionsPropertyTest extends StateProperties {
         }
 
         static MetadataCommand commit(String id, ProducerEpoch producer, int n) {
-            var row = new PartitionCommit(n / 2, n + 10L * producer.epoch(), -1, "");
-            var topic = new TopicCommits(id(1 + n % 2), "t" + (1 + n % 2), List.of(row));
-            var offsets = OffsetBlock.of(new CommitOffsets("g", 9, -1, List.of(topic), -1));
-            return new CommitInTransaction(id, producer, n != 1, offsets, 10);
+            long offset = n + 10L * producer.epoch() + 100L * IDS.indexOf(id);
+            return new CommitInTransaction(id, producer, n != 1, block(n, offset), 10);
+        }
+
+        /// For the first partition of a topic, or for both.
+        static OffsetBlock block(int n, long offset) {
+            var rows =
+                    IntStream.rangeClosed(0, n / 2)
+                            .mapToObj(index -> new PartitionCommit(index, offset, -1, ""))
+                            .toList();
+            var topic = new TopicCommits(id(1 + n % 2), "t" + (1 + n % 2), rows);
+            return OffsetBlock.of(new CommitOffsets("g", 9, -1, List.of(topic), -1));
+        }
+
+        static MetadataCommand delete(int n) {
+            return new DeleteOffsets(
+                    "g", List.of(new TopicPartitions("t" + (1 + n % 2), List.of(n / 2))), -1);
         }
 
         static MetadataCommand end(String id, ProducerEpoch producer, int n) {
@@ -100,6 +153,10 @@ class TransactionsPropertyTest extends StateProperties {
 
     @Override
     MetadataState state() {
+        return initialState();
+    }
+
+    private static MetadataState initialState() {
         var state = new MetadataState();
         state.apply(node(1, 7, null));
         state.apply(topic("t2", 2, 2, 1));
@@ -109,7 +166,7 @@ class TransactionsPropertyTest extends StateProperties {
     }
 
     /// Each producer in each epoch is given out once; what it commits shows when it is committed,
-    /// whole, and never otherwise.
+    /// unless a later command has written the same partition, and never otherwise.
     @Property(tries = 500)
     void agreesWithADullModel(@ForAll("commands") List<MetadataCommand> commands) {
         var state = state();
@@ -129,17 +186,32 @@ class TransactionsPropertyTest extends StateProperties {
 
     private static final class Model {
         private final Map<PartitionId, Long> offsets = new HashMap<>();
-        private final Map<ProducerEpoch, List<OffsetBlock>> pending = new HashMap<>();
+        private final Map<ProducerEpoch, List<Write>> pending = new HashMap<>();
+        private final Map<PartitionId, Integer> writtenAt = new HashMap<>();
         private final Set<ProducerEpoch> givenOut = new HashSet<>();
         private final Set<Uuid> topics = new HashSet<>(Set.of(id(1), id(2)));
 
+        private int position;
+
+        private record Write(OffsetBlock block, int position) {}
+
         private void follow(MetadataCommand command, Outcome outcome, TransactionsImage before) {
+            position++;
             switch (command) {
+                case CommitBlock(var block) -> show(new Write(block, position));
+                case DeleteOffsets(_, var named, _) -> {
+                    var topic = named.getFirst();
+                    var topicId = id(topic.topic().equals("t1") ? 1 : 2);
+                    if (topics.contains(topicId)) {
+                        delete(new PartitionId(topicId, topic.partitions().getFirst()));
+                    }
+                }
+                case DeleteGroup _ -> IntStream.range(0, 4).forEach(n -> delete(Step.partition(n)));
                 case BeginProducer begin ->
                         gaveOut(begin.transactionalId(), begin.known(), outcome, before);
                 case CommitInTransaction commit ->
                         pending.computeIfAbsent(commit.producer(), _ -> new ArrayList<>())
-                                .add(commit.offsets());
+                                .add(new Write(commit.offsets(), position));
                 case EndTransaction end -> {
                     var blocks = pending.remove(end.producer());
                     if (blocks != null && end.isCommit()) {
@@ -158,14 +230,25 @@ class TransactionsPropertyTest extends StateProperties {
             }
         }
 
-        private void show(OffsetBlock block) {
-            block.read((topicId, rows) -> {
-                if (topics.contains(topicId)) {
-                    offsets.put(
-                            new PartitionId(topicId, rows.partition(0)),
-                            rows.get(rows.partition(0)).offset());
-                }
-            });
+        private void show(Write write) {
+            write.block()
+                    .read((topicId, rows) -> {
+                        for (int row = 0; row < rows.count(); row++) {
+                            var partition = new PartitionId(topicId, rows.partition(row));
+                            if (write.position() > writtenAt.getOrDefault(partition, 0)) {
+                                if (topics.contains(topicId)) {
+                                    offsets.put(
+                                            partition, rows.get(partition.partition()).offset());
+                                }
+                                writtenAt.put(partition, write.position());
+                            }
+                        }
+                    });
+        }
+
+        private void delete(PartitionId partition) {
+            offsets.remove(partition);
+            writtenAt.put(partition, position);
         }
 
         /// Who asks again gets what it got.

@@ -155,6 +155,9 @@ final class ProducerStates {
 
     /// Producers that have a transaction open here.
     List<ProducerView> open() {
+        if (transactions.firstOpen(-1) < 0) {
+            return List.of();
+        }
         return views().stream().filter(view -> view.currentTxnStartOffset() >= 0).toList();
     }
 

@@ -58,6 +58,14 @@ public final class ListTransactionsHandler
             return CompletableFuture.completedFuture(
                     errorResponse(request, Errors.INVALID_REGULAR_EXPRESSION, null));
         }
+        // Another node may have acknowledged records of a transaction that is not applied here yet.
+        return transactions
+                .barrier()
+                .thenApplyAsync(_ -> list(request, asked), context.connection().eventLoop());
+    }
+
+    private ListTransactionsResponseData list(
+            ListTransactionsRequestData request, Predicate<TransactionImage> asked) {
         var all = metadata.image().transactions();
         var response = new ListTransactionsResponseData();
         request.stateFilters().stream()
@@ -76,7 +84,7 @@ public final class ListTransactionsHandler
                                         .setTransactionState(state));
             }
         }
-        return CompletableFuture.completedFuture(response);
+        return response;
     }
 
     private Predicate<TransactionImage> filter(ListTransactionsRequestData request) {

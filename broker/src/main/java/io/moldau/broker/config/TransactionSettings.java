@@ -20,8 +20,8 @@ final class TransactionSettings {
                     ofInt(
                                     "transaction.abort.timed.out.transaction.cleanup.interval.ms",
                                     10_000,
-                                    "How often transactions are looked for that have outlived their"
-                                            + " producer's time-out; they are aborted.")
+                                    "The longest pause between two checks for transactions that have exceeded"
+                                            + " their time-out. The check runs at least once a second.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "transactional.id.expiration.ms",

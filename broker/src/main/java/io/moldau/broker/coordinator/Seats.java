@@ -8,8 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
-/// Which groups, or which transactional ids, this node coordinates, by the newest image that it has
-/// applied.
+/// Which groups this node coordinates, by the newest image that it has applied.
 ///
 /// That image needs no other proof. Whatever a former coordinator was told to be durable was
 /// decided before the change of the leader that made it a former one, so who sees that change has
@@ -34,10 +33,6 @@ public final class Seats {
 
     public static Seats ofGroups(int self, MetadataStore store) {
         return new Seats(Topic.GROUP_METADATA_TOPIC_NAME, self, store);
-    }
-
-    public static Seats ofTransactions(int self, MetadataStore store) {
-        return new Seats(Topic.TRANSACTION_STATE_TOPIC_NAME, self, store);
     }
 
     /// Until this is called, everything is coordinated elsewhere.

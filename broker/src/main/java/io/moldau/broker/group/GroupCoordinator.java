@@ -317,6 +317,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     private Set<String> storedGroups() {
         var ids = new HashSet<>(store.image().groupIds());
         ids.addAll(store.image().consumerGroups().keySet());
+        ids.addAll(store.image().transactions().groupsWithPendingOffsets());
         ids.addAll(store.offsets().groups());
         ids.removeIf(id -> !seats.isHere(id));
         return ids;

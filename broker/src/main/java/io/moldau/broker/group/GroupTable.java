@@ -294,7 +294,7 @@ final class GroupTable implements Protocol<GroupSlot> {
         }
     }
 
-    /// Somebody is or was a member, or offsets are committed.
+    /// Somebody is or was a member, or offsets are committed or pending.
     boolean exists(GroupSlot slot) {
         var groupId = slot.id();
         return slot.group.generation() > 0
@@ -302,6 +302,7 @@ final class GroupTable implements Protocol<GroupSlot> {
                 || slot.hasCommandsInFlight()
                 || store.image().group(groupId) != null
                 || store.image().consumerGroup(groupId) != null
+                || store.image().transactions().hasPendingOffsets(groupId)
                 || !store.offsets().all(groupId).isEmpty();
     }
 }

@@ -9,6 +9,7 @@ import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -140,12 +141,24 @@ final class OffsetCalls {
             // the store, what they committed does not.
             return;
         }
+        // A deletion would drop pending offsets too. They are read first: a transaction that
+        // commits in between is then seen in at least one of the two.
+        var pending = store.image().transactions().unstable(groupId);
         var committed = store.offsets().all(groupId);
+        var stable = new HashMap<>(committed);
+        stable.entrySet()
+                .removeIf(offset ->
+                        pending.contains(
+                                new PartitionId(
+                                        offset.getValue().topicId(), offset.getKey().partition())));
         var expired =
                 OffsetExpiry.expired(
-                        slot.group, committed, table.settings().offsetsRetentionMs(), wallMs);
+                        slot.group, stable, table.settings().offsetsRetentionMs(), wallMs);
         int count = expired.stream().mapToInt(topic -> topic.partitions().size()).sum();
-        if (count == committed.size() && slot.group.isIdle() && table.exists(slot)) {
+        if (count == committed.size()
+                && pending.isEmpty()
+                && slot.group.isIdle()
+                && table.exists(slot)) {
             Commands.watch(slot, table.delete(slot));
             LOGGER.atInfo()
                     .addKeyValue("group", groupId)

@@ -58,11 +58,6 @@ final class Appends {
         answer(result, all, timeoutMs, reply);
     }
 
-    /// See [Transactions#endForgotten]; this node leads.
-    void endForgottenTransactions() {
-        transactions.endForgotten();
-    }
-
     /// See [Partition#mark]; this node leads.
     void mark(DecidedTransaction decided, Consumer<AppendResult> reply) {
         answer(guarded(() -> transactions.mark(decided)), true, AckQueue.NO_TIMEOUT, reply);

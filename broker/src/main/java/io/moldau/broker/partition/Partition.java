@@ -14,8 +14,10 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.DamagedLogException;
 import io.moldau.log.segment.LogDamage;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.ProducerEpoch;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -41,6 +43,7 @@ public final class Partition implements ManagedLog {
     private final TopicTraffic traffic;
     private final Replica replica;
     private final FetchWaiters fetches = new FetchWaiters();
+    private final Transactions transactions;
     private final Appends appends;
     private final Deletions deletions;
     private final EarlyAppends early;
@@ -50,14 +53,14 @@ public final class Partition implements ManagedLog {
             LogStore store,
             TopicTraffic traffic,
             Supplier<LogConfig> config,
-            KnownTransactions transactions,
+            Supplier<ClusterImage> image,
             PartitionView view) {
         this.context = context;
         this.store = store;
         this.traffic = traffic;
         this.replica = new Replica(context, store, config, new Waiters(), view);
-        this.appends =
-                new Appends(context, replica, new Transactions(context, replica, transactions));
+        this.transactions = new Transactions(context, replica, image);
+        this.appends = new Appends(context, replica, transactions);
         this.deletions = new Deletions(context, replica);
         this.early = new EarlyAppends(context, replica, this::notLeader);
     }
@@ -177,6 +180,26 @@ public final class Partition implements ManagedLog {
         }
     }
 
+    /// Ends the transactions that are open in the log and unknown to the metadata; see
+    /// [Transactions#endOrphans]. Does not open the log. On the shard only.
+    public void endOrphanedTransactions() {
+        if (replica.leads() && replica.keeper().isOpen()) {
+            var _ = ask(_ -> transactions.endOrphans(), 0);
+        }
+    }
+
+    /// Whether this node leads and the log has an open transaction of `producer`. On the shard
+    /// only.
+    public boolean hasOpenTransaction(ProducerEpoch producer) {
+        return replica.leads()
+                && !awaitsRecovery()
+                && ask(
+                        log ->
+                                log.transactions().openEpochOf(producer.producerId())
+                                        == producer.epoch(),
+                        false);
+    }
+
     /// Reads for one item of a fetch; what was found is left in the item. On the shard only.
     ///
     /// @param waiter told when more arrives, if the item found less than it asked for; may be null
@@ -237,9 +260,6 @@ public final class Partition implements ManagedLog {
                     }
                     if (open.flushDue(nowMs)) {
                         replica.keeper().startFlush();
-                    }
-                    if (replica.leads()) {
-                        appends.endForgottenTransactions();
                     }
                     return went;
                 },

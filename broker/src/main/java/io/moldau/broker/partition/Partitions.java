@@ -48,7 +48,6 @@ public final class Partitions {
     private volatile Peers peers = Peers.NONE;
     private volatile ReplicationQuotas quotas = ReplicationQuotas.NONE;
     private volatile ClusterImage image;
-    private final KnownTransactions transactions;
     private int recoveryThreads;
 
     /// @param configOf settings of a topic's logs, by its name
@@ -67,7 +66,6 @@ public final class Partitions {
         this.configOf = configOf;
         this.minInsyncReplicasIn = minInsyncReplicasIn;
         this.clock = clock;
-        this.transactions = new KnownTransactions(() -> image().transactions(), clock);
     }
 
     /// Takes over the image that the node starts with, see [LogStore#reconcile].
@@ -202,7 +200,7 @@ public final class Partitions {
                         store,
                         traffic.of(name.topic()),
                         () -> configOf.apply(name.topic()),
-                        transactions,
+                        this::image,
                         view);
         partitions.put(name, partition);
         if (store.directoryOf(name) == null) {
@@ -358,10 +356,6 @@ public final class Partitions {
 
     public int nodeId() {
         return nodeId;
-    }
-
-    public KnownTransactions transactions() {
-        return transactions;
     }
 
     public ClusterImage image() {

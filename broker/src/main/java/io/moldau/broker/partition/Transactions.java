@@ -6,6 +6,7 @@ import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.EndMarker;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
@@ -13,6 +14,7 @@ import io.moldau.metadata.TransactionImage.Past;
 import io.moldau.metadata.TransactionImage.Step;
 import io.moldau.metadata.TransactionsImage;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -32,13 +34,14 @@ final class Transactions {
 
     private final ReplicaContext context;
     private final Replica replica;
-    private final KnownTransactions known;
+    private final Supplier<ClusterImage> image;
     private final PartitionId partition;
 
-    Transactions(ReplicaContext context, Replica replica, KnownTransactions known) {
+    /// @param image at least as new as every response of this node
+    Transactions(ReplicaContext context, Replica replica, Supplier<ClusterImage> image) {
         this.context = context;
         this.replica = replica;
-        this.known = known;
+        this.image = image;
         this.partition = new PartitionId(context.topicId(), context.name().partition());
     }
 
@@ -65,16 +68,12 @@ final class Transactions {
         if (open >= 0 && open == epoch) {
             return replica.append(records, AppendMode.TRANSACTION);
         }
-        var transactions = known.now();
+        var transactions = image.get().transactions();
         if (transactions.includes(producer, partition)) {
             if (open >= 0) {
                 end(new ProducerEpoch(producerId, open), transactions);
             }
-            var appended = replica.append(records, AppendMode.TRANSACTION);
-            if (appended instanceof AppendResult.Appended) {
-                tellOf(producer, transactions);
-            }
-            return appended;
+            return replica.append(records, AppendMode.TRANSACTION);
         }
         // Refused, unless it is damaged: then the producer is to send it again.
         var refused = replica.append(records, AppendMode.CLIENT);
@@ -87,39 +86,43 @@ final class Transactions {
                 : refused;
     }
 
-    /// The metadata may have expected it and not know that it has begun.
-    private void tellOf(ProducerEpoch producer, TransactionsImage transactions) {
-        var transaction = transactions.ofProducer(producer.producerId());
-        if (transaction != null && transaction.open() == null) {
-            known.begunUnheard(producer, partition);
-        }
-    }
-
     private static boolean isNotOpen(AppendResult result) {
         return result instanceof AppendResult.Refused refused
                 && refused.error() == Errors.INVALID_TXN_STATE;
     }
 
-    /// Ends what nobody else will: transactions that are open here and nowhere else, since the
-    /// marker was lost with a disk, or the log was another system's. Those that a former leader did
-    /// not tell of any more are told of.
+    /// Ends the transactions that are open in the log and unknown to the metadata, because a marker
+    /// was lost with a disk or in an unclean election, or the log was copied from another system.
     ///
+    /// @return how many were ended
     /// @throws KafkaStorageException as [Replica#append]
-    void endForgotten() {
-        var transactions = known.now();
+    int endOrphans() {
+        var now = image.get();
+        var topic = now.topic(partition.topicId());
+        if (topic == null
+                || !topic.hasPartition(partition.partition())
+                || topic.partitions().get(partition.partition()).leaderEpoch()
+                        != replica.leaderEpoch()) {
+            // An image from before this leadership may lack transactions of the previous leader.
+            return 0;
+        }
+        var transactions = now.transactions();
+        int ended = 0;
         for (var open : replica.keeper().log().transactions().open()) {
             var producer = new ProducerEpoch(open.producerId(), open.producerEpoch());
-            if (transactions.includes(producer, partition)) {
-                tellOf(producer, transactions);
-            } else if (transactions.decided(producer) == null) {
+            if (!transactions.includes(producer, partition)
+                    && !transactions.expects(producer, partition)
+                    && transactions.decided(producer) == null) {
                 LOGGER.atWarn()
                         .addKeyValue("partition", context)
                         .addKeyValue("producer", producer)
                         .addKeyValue("from", open.currentTxnStartOffset())
-                        .log("a transaction was open here that nobody knows of: ended");
+                        .log("ending an open transaction that is not in the metadata");
                 end(producer, transactions);
+                ended++;
             }
         }
+        return ended;
     }
 
     /// The producer is in its next transaction, or gone, and the last one has no marker here yet.

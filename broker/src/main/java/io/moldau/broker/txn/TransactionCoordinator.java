@@ -1,6 +1,6 @@
 package io.moldau.broker.txn;
 
-import io.moldau.broker.coordinator.Seats;
+import io.moldau.broker.coordinator.CoordinatorSeat;
 import io.moldau.broker.coordinator.Strand;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.shard.Shard;
@@ -13,18 +13,16 @@ import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.ForgetProducers;
 import io.moldau.metadata.MetadataCommand.JoinTransaction;
 import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TransactionImage;
-import io.moldau.metadata.TransactionsImage;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /// Brings what transactional producers ask for before the metadata quorum, which decides it.
 ///
-/// Any node may be asked. Only what nobody asks for has a node of its own, the one that [Seats]
-/// names: it aborts transactions whose producers have gone silent, and forgets those that do not
-/// come back. Any thread.
+/// Any node accepts any request. Each transactional id also has one responsible node, which aborts
+/// its transaction after the time-out and expires the id. Any thread.
 public final class TransactionCoordinator implements ImageListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(TransactionCoordinator.class);
 
@@ -44,14 +41,11 @@ public final class TransactionCoordinator implements ImageListener {
 
     private static final long AGAIN_MS = 500;
 
-    /// How long a transaction that was expected lasts before the metadata hears of it. Most are
-    /// over by then.
-    private static final long UNHEARD_MS = 1_000;
+    /// The longest pause between two checks for timed-out transactions, whatever the setting says.
+    private static final long TIMEOUT_CHECK_MS_MAX = 1_000;
 
-    /// How long a node may be behind the answer that gave a producer its epoch.
-    private static final long BEHIND_MS_MAX = 100;
+    private static final long RECONCILE_INTERVAL_MS = 1_000;
 
-    private final Seats seats;
     private final MetadataStore metadata;
     private final Partitions partitions;
     private final Markers markers;
@@ -60,8 +54,7 @@ public final class TransactionCoordinator implements ImageListener {
     private final Clock clock;
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
 
-    private record Waiting(
-            Predicate<TransactionsImage> condition, CompletableFuture<Boolean> holds) {}
+    private record Waiting(String transactionalId, CompletableFuture<Boolean> marked) {}
 
     /// @param shard for what is to be done at its time; not closed by this
     public TransactionCoordinator(
@@ -70,8 +63,6 @@ public final class TransactionCoordinator implements ImageListener {
             Supplier<TransactionLimits> limits,
             Shard shard,
             Clock clock) {
-        this.seats = Seats.ofTransactions(partitions.nodeId(), metadata);
-        seats.open(); // At once: what is asked from here holds by its producer's epoch alone.
         this.metadata = metadata;
         this.partitions = partitions;
         this.strand = new Strand(shard);
@@ -83,8 +74,11 @@ public final class TransactionCoordinator implements ImageListener {
     /// Begins to look after what nobody asks for.
     public void start() {
         strand.repeat(() -> AGAIN_MS, () -> markers.look(metadata.image()));
-        strand.repeat(() -> AGAIN_MS, this::tellOfUnheard);
-        strand.repeat(() -> limits.get().overdueEveryMs(), () -> abortOverdue(clock.wallMs()));
+        strand.repeat(
+                () -> RECONCILE_INTERVAL_MS, new LogReconciler(partitions, metadata, clock)::run);
+        strand.repeat(
+                () -> Math.min(limits.get().overdueEveryMs(), TIMEOUT_CHECK_MS_MAX),
+                () -> abortOverdue(clock.wallMs()));
         strand.repeat(() -> limits.get().idleEveryMs(), this::forgetIdle);
     }
 
@@ -97,7 +91,8 @@ public final class TransactionCoordinator implements ImageListener {
                 || (!transactions.decided().isEmpty() && after.differsFrom(before))) {
             markers.look(after);
             waiting.removeIf(waiter ->
-                    waiter.condition().test(transactions) && waiter.holds().complete(true));
+                    transactions.isMarked(waiter.transactionalId())
+                            && waiter.marked().complete(true));
         }
     }
 
@@ -176,44 +171,6 @@ public final class TransactionCoordinator implements ImageListener {
         return partitions.image().transactions().includes(producer, wanted);
     }
 
-    /// Completes with true once [#includes] holds. A producer may come here with its next epoch
-    /// before this node has heard of it; false where there is no such hope, or it took too long.
-    public CompletableFuture<Boolean> whenIncluded(
-            ProducerEpoch producer, List<PartitionId> wanted) {
-        var transaction = partitions.image().transactions().ofProducer(producer.producerId());
-        return transaction != null
-                        && transaction.producer().epoch() < producer.epoch()
-                        && transaction.mayWriteTo(wanted)
-                ? when(
-                                () -> partitions.image().transactions(),
-                                transactions -> hasCome(producer, transactions),
-                                BEHIND_MS_MAX)
-                        .thenApply(_ -> includes(producer, wanted))
-                : CompletableFuture.completedFuture(false);
-    }
-
-    private static boolean hasCome(ProducerEpoch producer, TransactionsImage transactions) {
-        var now = transactions.ofProducer(producer.producerId());
-        return now == null || now.producer().epoch() >= producer.epoch();
-    }
-
-    /// Or a producer that goes silent would leave them open for good.
-    private void tellOfUnheard() {
-        var heard = new LinkedHashMap<TransactionImage, List<PartitionId>>();
-        for (var start : partitions.transactions().takeUnheard(UNHEARD_MS)) {
-            var transaction =
-                    metadata.image().transactions().ofProducer(start.producer().producerId());
-            if (transaction != null
-                    && transaction.producer().equals(start.producer())
-                    && transaction.open() == null) {
-                heard.computeIfAbsent(transaction, _ -> new ArrayList<>()).add(start.partition());
-            }
-        }
-        heard.forEach((transaction, begunIn) -> {
-            var _ = join(transaction.transactionalId(), transaction.producer(), begunIn, List.of());
-        });
-    }
-
     /// Completes once this node knows all that was acknowledged to anyone.
     public CompletableFuture<?> barrier() {
         return metadata.barrier();
@@ -228,37 +185,50 @@ public final class TransactionCoordinator implements ImageListener {
 
     /// Completes with false if a partition is without its marker for long.
     private CompletableFuture<Boolean> whenMarked(String transactionalId) {
-        return when(
-                () -> metadata.image().transactions(),
-                transactions -> transactions.isMarked(transactionalId),
-                MARKERS_MS_MAX);
-    }
-
-    /// Completes with false if the condition does not hold for long.
-    private CompletableFuture<Boolean> when(
-            Supplier<TransactionsImage> now, Predicate<TransactionsImage> condition, long msMax) {
-        if (condition.test(now.get())) {
+        if (metadata.image().transactions().isMarked(transactionalId)) {
             return CompletableFuture.completedFuture(true);
         }
-        var waiter = new Waiting(condition, new CompletableFuture<>());
+        var waiter = new Waiting(transactionalId, new CompletableFuture<>());
         waiting.add(waiter);
-        if (condition.test(now.get())) { // Just now.
-            waiter.holds().complete(true);
+        if (metadata.image().transactions().isMarked(transactionalId)) { // Just now.
+            waiter.marked().complete(true);
         }
-        strand.schedule(msMax, () -> waiter.holds().complete(false));
-        return waiter.holds().whenComplete((_, _) -> waiting.remove(waiter));
+        strand.schedule(MARKERS_MS_MAX, () -> waiter.marked().complete(false));
+        return waiter.marked().whenComplete((_, _) -> waiting.remove(waiter));
     }
 
-    /// Those that this node is to look after.
+    /// The transactional ids that this node lists, times out and expires.
     public List<TransactionImage> mine() {
-        return metadata.image().transactions().all().stream()
-                .filter(transaction -> seats.isHere(transaction.transactionalId()))
+        var image = metadata.image();
+        return image.transactions().all().stream()
+                .filter(transaction -> isMine(transaction, image))
                 .toList();
     }
 
+    /// The leader of the id's partition of `__transaction_state` is responsible. Producers can go
+    /// on without that leader, so the live broker with the lowest id is responsible if it is
+    /// missing.
+    private boolean isMine(TransactionImage transaction, ClusterImage image) {
+        int responsible =
+                CoordinatorSeat.ofTransactions(transaction.transactionalId(), image)
+                        .map(CoordinatorSeat::node)
+                        .filter(leader -> leader != PartitionImage.NO_LEADER)
+                        .orElseGet(() -> firstLiveBroker(image));
+        return responsible == partitions.nodeId();
+    }
+
+    private static int firstLiveBroker(ClusterImage image) {
+        return image.brokers().stream()
+                .filter(node -> !node.fenced())
+                .mapToInt(NodeImage::id)
+                .min()
+                .orElse(PartitionImage.NO_LEADER);
+    }
+
     void abortOverdue(long nowMs) {
-        for (var transaction : mine()) {
-            if (transaction.isOverdue(nowMs)) {
+        var image = metadata.image();
+        for (var transaction : image.transactions().all()) {
+            if (transaction.isOverdue(nowMs) && isMine(transaction, image)) {
                 LOGGER.atInfo()
                         .addKeyValue("transactionalId", transaction.transactionalId())
                         .addKeyValue("producer", transaction.producer())

@@ -64,12 +64,7 @@ public final class TransactionGate {
             return CompletableFuture.completedFuture(Errors.NONE);
         }
         return joins
-                ? transactions
-                        .whenIncluded(producer, partitions)
-                        .thenCompose(isIncluded ->
-                                isIncluded
-                                        ? CompletableFuture.completedFuture(Errors.NONE)
-                                        : join(transactionalId, producer, partitions))
+                ? join(transactionalId, producer, partitions)
                 : transactions.barrier().thenApply(_ -> Errors.NONE);
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker.api;
 import static io.moldau.broker.api.AdminRig.call;
 import static io.moldau.broker.api.AdminRig.error;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupSettings;
@@ -15,6 +16,7 @@ import io.moldau.env.Clock;
 import io.moldau.log.AppendMode;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.ProducerEpoch;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -35,6 +38,7 @@ import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
@@ -120,6 +124,10 @@ class TransactionHandlersTest {
     }
 
     private Errors send(int version, ProducerEpoch producer, int sequence) {
+        return send(version, producer, sequence, "t");
+    }
+
+    private Errors send(int version, ProducerEpoch producer, int sequence, String topic) {
         var records = record(producer, sequence);
         var request =
                 new ProduceRequestData()
@@ -128,7 +136,7 @@ class TransactionHandlersTest {
                         .setTimeoutMs(1_000);
         var data = new PartitionProduceData().setRecords(records);
         request.topicData()
-                .add(new TopicProduceData().setName("t").setPartitionData(List.of(data)));
+                .add(new TopicProduceData().setName(topic).setPartitionData(List.of(data)));
         var handler =
                 new ProduceHandler(
                         rig.partitions,
@@ -405,14 +413,11 @@ class TransactionHandlersTest {
         onLog(log -> log.append(record(stranger, 0).buffer(), AppendMode.TRANSACTION, 0, 1));
 
         // when
-        CompletableFuture.runAsync(partition()::maintain, partition().shard())
-                .orTimeout(10, TimeUnit.SECONDS)
-                .join();
+        rig.transactions.start();
 
         // then
-        short ended = onLog(log -> log.transactions().openEpochOf(4711));
+        await().until(() -> onLog(log -> log.transactions().openEpochOf(4711) < 0));
         short goesOn = onLog(log -> log.transactions().openEpochOf(producer.producerId()));
-        assertThat(ended).isEqualTo((short) -1);
         assertThat(goesOn).isEqualTo(producer.epoch());
     }
 
@@ -486,5 +491,78 @@ class TransactionHandlersTest {
             assertThat(error(call(handler, 5, request).errorCode()))
                     .isEqualTo(Errors.UNSUPPORTED_VERSION);
         }
+    }
+
+    /// Commits a transaction that writes to the topics, and writes to them in the next one.
+    private ProducerEpoch inSecondTransaction(String... topics) {
+        var first = begin();
+        Stream.of(topics).forEach(topic -> send(IMPLIED, first, 0, topic));
+        var answer = end(5, first, true);
+        var second = new ProducerEpoch(answer.producerId(), answer.producerEpoch());
+        for (var topic : topics) {
+            assertThat(send(IMPLIED, second, 0, topic)).isEqualTo(Errors.NONE);
+        }
+        return second;
+    }
+
+    /// Here `__transaction_state` does not exist, so the id has no coordinator.
+    @Test
+    void aSecondTransactionIsListedFromItsFirstRecordOn() {
+        // given
+        inSecondTransaction("t");
+        var handler = new ListTransactionsHandler(rig.transactions, metadata, Clock.system());
+
+        // when
+        var listed = call(handler, 1, new ListTransactionsRequestData()).transactionStates();
+
+        // then
+        assertThat(listed)
+                .extracting(state -> state.transactionalId() + " " + state.transactionState())
+                .containsExactly(ID + " Ongoing");
+    }
+
+    @Test
+    void aSecondTransactionTimesOutAfterOneOfItsTopicsIsDeleted() {
+        // given
+        var other = rig.store.withTopic("u", 1);
+        inSecondTransaction("t", "u");
+        rig.store.apply(new DeleteTopic(other));
+
+        // when
+        rig.abortOverdue(Clock.system().wallMs() + 70_000);
+
+        // then
+        assertThat(stableEnd()).isEqualTo(4); // Two records, each with its marker.
+    }
+
+    @Test
+    void aSecondTransactionCommitsAfterItsOnlyTopicIsDeleted() {
+        // given
+        var only = rig.store.withTopic("u", 1);
+        var producer = inSecondTransaction("u");
+        rig.store.apply(new DeleteTopic(only));
+
+        // when
+        var answer = end(5, producer, true);
+
+        // then
+        assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aGroupThatHasOnlyPendingOffsetsIsListedAndCanBeDeleted() {
+        // given
+        var producer = begin();
+        commitOffset(5, producer, 10, -1);
+        var listed = groups.list().join();
+
+        // when
+        var error = groups.delete("g").join();
+        end(5, producer, true);
+
+        // then
+        assertThat(listed).extracting(group -> group.groupId()).containsExactly("g");
+        assertThat(error).isEqualTo(Errors.NONE);
+        assertThat(committed(true).committedOffset()).isEqualTo(-1);
     }
 }

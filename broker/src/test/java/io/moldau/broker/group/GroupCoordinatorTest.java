@@ -12,10 +12,15 @@ import io.moldau.broker.group.GroupAnswer.Synced;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand.BeginProducer;
+import io.moldau.metadata.MetadataCommand.CommitInTransaction;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
 import java.time.Duration;
 import java.util.List;
@@ -437,6 +442,25 @@ class GroupCoordinatorTest {
 
         // then
         assertThat(store.offsets().groups()).isEmpty();
+    }
+
+    @Test
+    void aPendingTransactionalOffsetKeepsItsPartitionAndGroupFromExpiring() {
+        // given
+        store.apply(new RaiseFeatureLevel("", ClusterImage.FEATURE_LEVEL));
+        done(commit("simple", 42, "", -1));
+        var producer =
+                ((Outcome.ProducerBegun) store.apply(new BeginProducer("x", 60_000, null, 1)))
+                        .producer();
+        var pending = new CommitOffsets("simple", clock.wallMs(), -1, topics(43), -1);
+        store.apply(new CommitInTransaction("x", producer, true, OffsetBlock.of(pending), 1));
+
+        // when
+        expire(WEEK_MS + 60_000);
+
+        // then
+        assertThat(store.offsets().all("simple")).hasSize(1);
+        assertThat(store.image().transactions().hasPendingOffsets("simple")).isTrue();
     }
 
     @Test

@@ -3,14 +3,19 @@ package io.moldau.broker.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.log.AppendResult;
+import io.moldau.metadata.MetadataCommand.DeleteTopic;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.Outcome.ProducerBegun;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.ProducerEpoch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionCoordinatorTest {
     /// Or a batch that comes just then is refused for good, and its producer with it.
@@ -35,29 +40,79 @@ class TransactionCoordinatorTest {
         }
     }
 
-    /// Its producer may go silent, and somebody must know of it then.
-    @Test
-    void tellsTheMetadataOfATransactionThatBeganWhereItWasExpected(@TempDir Path folder) {
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void registersATransactionThatAnOlderLeaderStartedWithoutACommand(
+            int level, @TempDir Path folder) {
         // given
-        try (var rig = new TransactionRig(folder)) {
-            rig.store.withTopic("t", 1);
-            rig.transactions.start();
-            var first = ((ProducerBegun) rig.transactions.begin("x", 60_000, null).join());
-            var partition = new PartitionId(rig.store.image().topic("t").id(), 0);
-            rig.transactions.join("x", first.producer(), List.of(partition), List.of()).join();
-            var end = rig.transactions.end("x", first.producer(), true, true).join();
-            var producer = ((ProducerBegun) end).producer();
+        try (var rig = new TransactionRig(folder, 4)) {
+            var kept = new PartitionId(rig.store.withTopic("t", 1), 0);
+            var deleted = new PartitionId(rig.store.withTopic("u", 1), 0);
+            var producer = afterOneTransaction(rig, "x", List.of(kept, deleted));
+            afterOneTransaction(rig, "idle", List.of(kept));
+            rig.appendWithoutCommand(producer, kept);
+            rig.appendWithoutCommand(producer, deleted);
+            rig.store.apply(new DeleteTopic(deleted.topicId()));
+            rig.store.apply(new RaiseFeatureLevel(rig.store.image().clusterId(), level));
 
             // when
-            var result = rig.append(producer, partition);
+            rig.transactions.start();
 
             // then
-            assertThat(result).isInstanceOf(AppendResult.Appended.class);
-            await().untilAsserted(() -> {
-                var open = rig.store.image().transactions().get("x").open();
-                assertThat(open).isNotNull();
-                assertThat(open.partitions()).containsExactly(partition);
-            });
+            await().until(() -> rig.transactions.includes(producer, List.of(kept)));
+            assertThat(rig.store.image().transactions().get("idle").open()).isNull();
         }
+    }
+
+    @Test
+    void requiresACommandForAnExpectedPartitionAtLevel4(@TempDir Path folder) {
+        // given
+        try (var rig = new TransactionRig(folder, 4)) {
+            var partitions = List.of(new PartitionId(rig.store.withTopic("t", 1), 0));
+            var producer = afterOneTransaction(rig, "x", partitions);
+
+            // when
+            var openOnEntry =
+                    new TransactionGate(rig.transactions)
+                            .enter(
+                                    "x",
+                                    producer,
+                                    partitions,
+                                    true,
+                                    _ ->
+                                            CompletableFuture.completedFuture(
+                                                    rig.store
+                                                            .image()
+                                                            .transactions()
+                                                            .get("x")
+                                                            .open()));
+
+            // then
+            assertThat(openOnEntry.join()).isNotNull();
+        }
+    }
+
+    /// The rig's check interval is far longer than the test.
+    @Test
+    void abortsATransactionSoonAfterItsTimeoutWhateverTheCheckInterval(@TempDir Path folder) {
+        // given
+        try (var rig = new TransactionRig(folder)) {
+            var partitions = List.of(new PartitionId(rig.store.withTopic("t", 1), 0));
+            var producer = ((ProducerBegun) rig.transactions.begin("x", 1, null).join()).producer();
+            rig.transactions.join("x", producer, partitions, List.of()).join();
+
+            // when
+            rig.transactions.start();
+
+            // then
+            await().until(() -> !rig.transactions.includes(producer, partitions));
+        }
+    }
+
+    private static ProducerEpoch afterOneTransaction(
+            TransactionRig rig, String id, List<PartitionId> partitions) {
+        var first = ((ProducerBegun) rig.transactions.begin(id, 60_000, null).join()).producer();
+        rig.transactions.join(id, first, partitions, List.of()).join();
+        return ((ProducerBegun) rig.transactions.end(id, first, true, true).join()).producer();
     }
 }

@@ -2,12 +2,12 @@ package io.moldau.broker.txn;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.group.MemoryGroupStore;
-import io.moldau.broker.partition.AppendJob;
+import io.moldau.broker.partition.Lookup;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogStore;
 import io.moldau.env.Clock;
-import io.moldau.log.AppendResult;
+import io.moldau.log.AppendMode;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.metadata.ClusterImage;
@@ -18,6 +18,7 @@ import io.moldau.metadata.ProducerEpoch;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -66,8 +67,9 @@ public final class TransactionRig implements AutoCloseable {
         transactions.abortOverdue(nowMs);
     }
 
-    /// The first record of a transaction, as a client sends it.
-    public AppendResult append(ProducerEpoch producer, PartitionId to) {
+    /// Appends the first record of a transaction without a command, as a leader of the previous
+    /// release does in an expected partition.
+    public void appendWithoutCommand(ProducerEpoch producer, PartitionId to) {
         var records =
                 MemoryRecords.withTransactionalRecords(
                         Compression.NONE,
@@ -75,10 +77,12 @@ public final class TransactionRig implements AutoCloseable {
                         producer.epoch(),
                         0,
                         new SimpleRecord("record".getBytes(StandardCharsets.UTF_8)));
-        var item =
-                new AppendJob.Item(
-                        partitions.leading(to.topicId(), to.partition(), -1), records.buffer());
-        return new AppendJob(List.of(item), true, 10_000).start().join().getFirst().result();
+        var partition =
+                ((Lookup.Found) partitions.leading(to.topicId(), to.partition(), -1)).partition();
+        CompletableFuture.supplyAsync(
+                        () -> partition.replica().append(records.buffer(), AppendMode.TRANSACTION),
+                        partition.shard())
+                .join();
     }
 
     @Override

@@ -216,9 +216,9 @@ public enum TransactionMutant implements Rules {
         if (command instanceof EndTransaction end && !end.isCommit()) {
             var known = store.image().transactions().get(end.transactionalId());
             if (known != null && known.open() != null) {
-                for (var blocks : known.open().offsets().values()) {
-                    for (var block : blocks) {
-                        var _ = store.submit(new CommitBlock(block));
+                for (var commits : known.open().offsets().values()) {
+                    for (var commit : commits) {
+                        var _ = store.submit(new CommitBlock(commit.block()));
                     }
                 }
             }
