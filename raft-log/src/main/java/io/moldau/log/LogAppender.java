@@ -11,6 +11,7 @@ import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.BatchRules;
 import io.moldau.log.batch.BatchValidator;
 import io.moldau.log.batch.CodecMissingException;
+import io.moldau.log.batch.DecompressionLimits;
 import io.moldau.log.batch.EndMarker;
 import io.moldau.log.segment.DamagedLogException;
 import io.moldau.log.segment.LogDamage;
@@ -69,7 +70,12 @@ final class LogAppender {
                         newConfig.messageTimestampBeforeMaxMs(),
                         newConfig.messageTimestampAfterMaxMs(),
                         newConfig.maxMessageBytes(),
-                        false);
+                        false,
+                        new DecompressionLimits(
+                                newConfig.maxDecompressedMessageBytes(),
+                                Math.max(
+                                        newConfig.maxDecompressedBatchBytes(),
+                                        newConfig.maxMessageBytes())));
         transactionRules = rules.forTransactions();
     }
 
@@ -169,6 +175,12 @@ final class LogAppender {
         long producerId = BatchLayout.producerId(batch, at);
         if (producerId < 0) {
             return null;
+        }
+        if (!known.hasCapacityFor(producerId, config.maxProducerIds())) {
+            return Refused.of(
+                    Errors.POLICY_VIOLATION,
+                    "the partition has reached max.producer.ids.per.partition %s"
+                            .formatted(config.maxProducerIds()));
         }
         int first = BatchLayout.baseSequence(batch, at);
         int last = ProducerEntry.increment(first, BatchLayout.lastOffsetDelta(batch, at));

@@ -37,7 +37,10 @@ public record LogConfig(
         double minCleanableDirtyRatio,
         long deleteRetentionMs,
         long minCompactionLagMs,
-        long maxCompactionLagMs) {
+        long maxCompactionLagMs,
+        int maxDecompressedMessageBytes,
+        int maxDecompressedBatchBytes,
+        int maxProducerIds) {
     private static final LogConfig DEFAULTS =
             new LogConfig(
                     1 << 30,
@@ -63,7 +66,10 @@ public record LogConfig(
                     0.5,
                     86_400_000,
                     0,
-                    Long.MAX_VALUE);
+                    Long.MAX_VALUE,
+                    Integer.MAX_VALUE - 8,
+                    100 << 20,
+                    1_000_000);
 
     /// Kafka's defaults.
     public static LogConfig defaults() {

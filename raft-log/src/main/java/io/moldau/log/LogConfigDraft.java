@@ -28,6 +28,9 @@ final class LogConfigDraft {
     private long deleteRetentionMs;
     private long minCompactionLagMs;
     private long maxCompactionLagMs;
+    private int maxDecompressedMessageBytes;
+    private int maxDecompressedBatchBytes;
+    private int maxProducerIds;
 
     LogConfigDraft(LogConfig from) {
         segmentBytes = from.segmentBytes();
@@ -54,6 +57,9 @@ final class LogConfigDraft {
         deleteRetentionMs = from.deleteRetentionMs();
         minCompactionLagMs = from.minCompactionLagMs();
         maxCompactionLagMs = from.maxCompactionLagMs();
+        maxDecompressedMessageBytes = from.maxDecompressedMessageBytes();
+        maxDecompressedBatchBytes = from.maxDecompressedBatchBytes();
+        maxProducerIds = from.maxProducerIds();
     }
 
     void set(String name, String value) {
@@ -83,6 +89,11 @@ final class LogConfigDraft {
                     timestampBeforeMaxMs = Long.parseLong(value);
             case TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG ->
                     timestampAfterMaxMs = Long.parseLong(value);
+            case "max.decompressed.message.bytes" ->
+                    maxDecompressedMessageBytes = Integer.parseInt(value);
+            case "max.decompressed.batch.bytes" ->
+                    maxDecompressedBatchBytes = Integer.parseInt(value);
+            case "max.producer.ids.per.partition" -> maxProducerIds = Integer.parseInt(value);
             case "producer.id.expiration.ms" -> producerIdExpirationMs = Integer.parseInt(value);
             case TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG ->
                     minCleanableDirtyRatio = Double.parseDouble(value);
@@ -123,6 +134,9 @@ final class LogConfigDraft {
                 minCleanableDirtyRatio,
                 deleteRetentionMs,
                 minCompactionLagMs,
-                maxCompactionLagMs);
+                maxCompactionLagMs,
+                maxDecompressedMessageBytes,
+                maxDecompressedBatchBytes,
+                maxProducerIds);
     }
 }

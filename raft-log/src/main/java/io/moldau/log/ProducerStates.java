@@ -18,6 +18,11 @@ final class ProducerStates {
     private final Map<Long, ProducerEntry> entries = new HashMap<>();
     private final OpenTransactions transactions = new OpenTransactions();
 
+    /// Returns true if the producer is known, or fewer than `limit` producers are.
+    boolean hasCapacityFor(long producerId, int limit) {
+        return entries.size() < limit || entries.containsKey(producerId);
+    }
+
     /// Null when the batch is the producer's next one; otherwise what to answer instead of
     /// appending.
     @Nullable AppendResult check(

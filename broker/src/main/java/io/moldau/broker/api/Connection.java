@@ -1,5 +1,7 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.quota.FetchQuota;
+import io.moldau.broker.quota.MutationQuota;
 import io.moldau.broker.security.SaslLogin;
 import io.moldau.broker.shard.WorkTime;
 import java.net.InetSocketAddress;
@@ -52,6 +54,16 @@ public interface Connection {
     /// To be asked while the request is being handled.
     default @Nullable WorkTime workTime() {
         return null;
+    }
+
+    /// The client's `consumer_byte_rate`. Valid while a Fetch request is being handled.
+    default FetchQuota fetchQuota() {
+        return FetchQuota.UNLIMITED;
+    }
+
+    /// The client's `controller_mutation_rate` for the request that is being handled.
+    default MutationQuota mutationQuota() {
+        return MutationQuota.UNLIMITED;
     }
 
     /// Runs `task` on the event loop once the client will ask for nothing more, and probably waits

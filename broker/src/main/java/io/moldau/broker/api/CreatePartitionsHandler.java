@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.BrokerOnlyPlacement;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataMachine;
@@ -38,6 +39,12 @@ public final class CreatePartitionsHandler
     @Override
     public CompletableFuture<CreatePartitionsResponseData> handle(
             RequestContext context, CreatePartitionsRequestData request) {
+        var quota = context.connection().mutationQuota();
+        return Futures.offloadIfMany(request.topics().size(), () -> growAll(request, quota));
+    }
+
+    private CompletableFuture<CreatePartitionsResponseData> growAll(
+            CreatePartitionsRequestData request, MutationQuota quota) {
         var names = new HashSet<String>();
         var answers = new ArrayList<CompletableFuture<CreatePartitionsTopicResult>>();
         for (var wish : request.topics()) {
@@ -45,7 +52,7 @@ public final class CreatePartitionsHandler
                 answers.add(
                         request.topics().findAll(wish.name()).size() > 1
                                 ? CompletableFuture.completedFuture(duplicate(wish.name()))
-                                : grow(wish, request.validateOnly()));
+                                : grow(wish, request.validateOnly(), quota));
             }
         }
         return Futures.inOrder(answers)
@@ -53,7 +60,7 @@ public final class CreatePartitionsHandler
     }
 
     private CompletableFuture<CreatePartitionsTopicResult> grow(
-            CreatePartitionsTopic wish, boolean validateOnly) {
+            CreatePartitionsTopic wish, boolean validateOnly, MutationQuota quota) {
         if (wish.assignments() != null && wish.assignments().isEmpty()) {
             return CompletableFuture.completedFuture(
                     refused(
@@ -80,8 +87,15 @@ public final class CreatePartitionsHandler
                                                 command,
                                                 BrokerOnlyPlacement.brokersOf(metadata.image()))
                                         .outcome())
-                        : metadata.submitForAll(command);
+                        : metadata.submitWithin(quota, addedPartitions(wish), command);
         return decided.thenApply(outcome -> result(wish.name(), outcome));
+    }
+
+    private int addedPartitions(CreatePartitionsTopic requested) {
+        var topic = metadata.image().topic(requested.name());
+        return topic == null || requested.count() < 0
+                ? 0
+                : requested.count() - topic.partitions().size();
     }
 
     private static CreatePartitionsTopicResult result(String name, Outcome outcome) {

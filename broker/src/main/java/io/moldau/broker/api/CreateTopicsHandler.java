@@ -1,6 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.BrokerOnlyPlacement;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
@@ -62,7 +63,23 @@ public final class CreateTopicsHandler
                             "One request can create at most %s partitions."
                                     .formatted(MAX_PARTITIONS)));
         }
-        Decider decider = request.validateOnly() ? new Rehearsal() : metadata::submitForAll;
+        var quota = context.connection().mutationQuota();
+        Decider decider =
+                request.validateOnly() ? new Rehearsal() : command -> submit(command, quota);
+        return Futures.offloadIfMany(request.topics().size(), () -> createAll(request, decider));
+    }
+
+    private CompletableFuture<Outcome> submit(CreateTopic command, MutationQuota quota) {
+        return metadata.submitWithin(
+                quota,
+                metadata.image().topic(command.name()) == null
+                        ? NewTopics.partitionsOf(command)
+                        : 0,
+                command);
+    }
+
+    private CompletableFuture<CreateTopicsResponseData> createAll(
+            CreateTopicsRequestData request, Decider decider) {
         var names = new HashSet<String>();
         var answers = new ArrayList<CompletableFuture<CreatableTopicResult>>();
         for (var wish : request.topics()) {

@@ -1,6 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.Outcome;
@@ -60,13 +61,16 @@ public final class DeleteTopicsHandler
         var asked = asked(request, context.apiVersion() >= STATES_VERSION);
         // A topic that was made again has its old id, or none, where the metadata is behind.
         return metadata.barrier()
-                .thenComposeAsync(_ -> delete(asked), context.connection().eventLoop());
+                .thenComposeAsync(
+                        _ -> delete(asked, context.connection().mutationQuota()),
+                        context.connection().eventLoop());
     }
 
-    private CompletableFuture<DeleteTopicsResponseData> delete(Map<Named, Integer> asked) {
+    private CompletableFuture<DeleteTopicsResponseData> delete(
+            Map<Named, Integer> asked, MutationQuota quota) {
         var image = metadata.image();
         var answers = new ArrayList<CompletableFuture<DeletableTopicResult>>();
-        asked.forEach((topic, times) -> answers.add(delete(topic, times, asked, image)));
+        asked.forEach((topic, times) -> answers.add(delete(topic, times, asked, image, quota)));
         return Futures.inOrder(answers)
                 .thenApply(results -> {
                     var response = new DeleteTopicsResponseData();
@@ -109,7 +113,11 @@ public final class DeleteTopicsHandler
     }
 
     private CompletableFuture<DeletableTopicResult> delete(
-            Named named, int times, Map<Named, Integer> asked, ClusterImage image) {
+            Named named,
+            int times,
+            Map<Named, Integer> asked,
+            ClusterImage image,
+            MutationQuota quota) {
         if (named.hasId() == (named.name() != null)) {
             return CompletableFuture.completedFuture(
                     refused(
@@ -137,7 +145,7 @@ public final class DeleteTopicsHandler
                             Errors.INVALID_REQUEST,
                             "The request names the topic %s twice.".formatted(topic.name())));
         }
-        return metadata.submitForAll(new DeleteTopic(topic.id()))
+        return metadata.submitWithin(quota, topic.partitions().size(), new DeleteTopic(topic.id()))
                 .thenApply(outcome -> result(named, topic, outcome));
     }
 

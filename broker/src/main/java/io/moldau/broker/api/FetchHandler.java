@@ -9,6 +9,7 @@ import io.moldau.broker.partition.FetchJob;
 import io.moldau.broker.partition.Lookup;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.quota.FetchQuota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -114,7 +115,8 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             FetchRequestData request,
             FetchPlan.Read plan,
             ReadableTopics allowed) {
-        int bytesMax = Math.min(request.maxBytes(), responseBytesMax);
+        int quotaBytes = Math.max(1, context.connection().fetchQuota().availableBytes());
+        int bytesMax = Math.min(request.maxBytes(), Math.min(responseBytesMax, quotaBytes));
         var items = itemsOf(context, request, plan, allowed, bytesMax);
         return hasEarly(items)
                 ? awaitEpochs(plan, items)
@@ -273,7 +275,9 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
         private final FetchResponseData response = new FetchResponseData();
         private FetchableTopicResponse topic;
         private int bytesLeft;
-        private boolean anyRecords;
+        private final FetchQuota quota;
+        private final boolean overQuota;
+        private long recordBytes;
 
         Answer(
                 RequestContext context,
@@ -283,7 +287,11 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             this.context = context;
             this.request = request;
             this.plan = plan;
-            this.bytesLeft = bytesMax;
+            this.quota = context.connection().fetchQuota();
+            // Other connections may have used the quota while this fetch was waiting.
+            int quotaBytes = quota.availableBytes();
+            this.overQuota = quotaBytes == 0;
+            this.bytesLeft = Math.min(bytesMax, quotaBytes);
             this.hints = new LeaderHints(partitions::image, addresses, context);
         }
 
@@ -297,6 +305,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                     topicOf(target).partitions().add(partitionOf(target, item, records));
                 }
             }
+            quota.record(recordBytes);
             hints.writeTo((id, host, port, rack) ->
                     response.nodeEndpoints()
                             .add(
@@ -309,11 +318,11 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
         }
 
         private BaseRecords recordsOf(FetchItem item) {
-            var slice = item.takeSlice(bytesLeft, !anyRecords);
+            var slice = item.takeSlice(bytesLeft, recordBytes == 0 && !overQuota);
             if (slice == null) {
                 return MemoryRecords.EMPTY;
             }
-            anyRecords = true;
+            recordBytes += slice.length();
             bytesLeft -= slice.length();
             return RecordPayload.of(slice);
         }

@@ -4,6 +4,7 @@ import io.moldau.broker.coordinator.CoordinatorSeat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
@@ -64,7 +65,7 @@ public final class FindCoordinatorHandler
                         LostLeaders.succeeded(
                                 metadata,
                                 context.connection(),
-                                seats -> seats.name().equals(topic.name())),
+                                () -> Stream.ofNullable(metadata.image().topic(topic.name()))),
                         (error, _) -> error)
                 .thenApply(error ->
                         response(

@@ -4,7 +4,8 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.TopicImage;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Who asks for the leader of a partition, just when that one's connections broke, would be sent to
 /// a dead node and come back later each time. Such a question waits for the election that is under
@@ -17,13 +18,13 @@ final class LostLeaders {
     private static final long LOOK_MS = 5;
 
     private final MetadataAccess metadata;
-    private final Predicate<TopicImage> asked;
+    private final Supplier<Stream<TopicImage>> asked;
     private final Connection connection;
     private final CompletableFuture<Boolean> answerable = new CompletableFuture<>();
     private long waitMs = WAIT_MS;
 
     private LostLeaders(
-            MetadataAccess metadata, Connection connection, Predicate<TopicImage> asked) {
+            MetadataAccess metadata, Connection connection, Supplier<Stream<TopicImage>> asked) {
         this.metadata = metadata;
         this.connection = connection;
         this.asked = asked;
@@ -32,7 +33,7 @@ final class LostLeaders {
     /// Completes when none of the topics asked for is led by a node that was just lost: mostly at
     /// once.
     static CompletableFuture<Boolean> succeeded(
-            MetadataAccess metadata, Connection connection, Predicate<TopicImage> asked) {
+            MetadataAccess metadata, Connection connection, Supplier<Stream<TopicImage>> asked) {
         var question = new LostLeaders(metadata, connection, asked);
         question.look();
         return question.answerable;
@@ -55,8 +56,7 @@ final class LostLeaders {
                         .map(NodeImage::id)
                         .toList();
         return !lost.isEmpty()
-                && image.topics().stream()
-                        .filter(asked)
+                && asked.get()
                         .flatMap(topic -> topic.partitions().stream())
                         .anyMatch(partition -> lost.contains(partition.leader()));
     }

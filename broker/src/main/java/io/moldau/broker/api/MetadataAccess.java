@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
@@ -58,6 +59,17 @@ public final class MetadataAccess {
                                         .await(image().appliedIndex(), Visibility.WAIT_MS_MAX)
                                         .exceptionally(_ -> false)
                                         .thenApply(_ -> outcome));
+    }
+
+    /// Like [#submitForAll], unless the client has exceeded its `controller_mutation_rate`.
+    ///
+    /// @param partitions the number of partitions that the command creates or deletes
+    CompletableFuture<Outcome> submitWithin(
+            MutationQuota quota, int partitions, MetadataCommand command) {
+        var error = Errors.THROTTLING_QUOTA_EXCEEDED;
+        return quota.tryRecord(partitions)
+                ? submitForAll(command)
+                : CompletableFuture.completedFuture(new Outcome.Refused(error, error.message()));
     }
 
     /// Replicas are placed here, evenly. If a node has gone since, the metadata places them.

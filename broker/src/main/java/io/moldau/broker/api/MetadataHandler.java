@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
@@ -8,10 +9,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -49,6 +53,7 @@ public final class MetadataHandler
     private final NodeAddresses addresses;
     private final NewTopics newTopics;
     private final List<CoordinatorTopic> coordinatorTopics;
+    private final AtomicInteger creationsInFlight = new AtomicInteger();
 
     public MetadataHandler(
             MetadataAccess metadata,
@@ -70,16 +75,24 @@ public final class MetadataHandler
     public CompletableFuture<MetadataResponseData> handle(
             RequestContext context, MetadataRequestData request) {
         return LostLeaders.succeeded(
-                        metadata,
-                        context.connection(),
-                        topic -> wantsAll(context, request) || names(request, topic))
+                        metadata, context.connection(), () -> requested(context, request))
                 .thenCompose(_ -> answer(context, request));
     }
 
-    private static boolean names(MetadataRequestData request, TopicImage topic) {
+    /// Returns the requested topics that exist.
+    private Stream<TopicImage> requested(RequestContext context, MetadataRequestData request) {
+        var image = metadata.image();
+        if (wantsAll(context, request)) {
+            return image.topics().stream();
+        }
         return request.topics().stream()
-                .anyMatch(asked ->
-                        topic.name().equals(asked.name()) || topic.id().equals(asked.topicId()));
+                .map(topic ->
+                        topic.name() == null || !topic.topicId().equals(Uuid.ZERO_UUID)
+                                ? topic.topicId()
+                                : topic.name())
+                .distinct()
+                .map(key -> key instanceof Uuid id ? image.topic(id) : image.topic((String) key))
+                .filter(Objects::nonNull);
     }
 
     private CompletableFuture<MetadataResponseData> answer(
@@ -142,31 +155,56 @@ public final class MetadataHandler
                 || !metadata.hasLeader()) {
             return CompletableFuture.completedFuture(Map.of());
         }
-        var image = metadata.image();
+        var missing = reserveMissing(names);
+        if (missing.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        var quota = context.connection().mutationQuota();
         Map<String, Errors> refused = new ConcurrentHashMap<>();
-        var creations = new ArrayList<CompletableFuture<?>>();
-        for (var name : names) {
-            if (image.topic(name) == null && TopicNames.refusal(name).isEmpty()) {
-                creations.add(
-                        create(name)
-                                .thenAccept(error -> {
-                                    if (error != Errors.NONE) {
-                                        refused.put(name, error);
-                                    }
-                                }));
-            }
-        }
-        if (creations.isEmpty()) {
-            return CompletableFuture.completedFuture(refused);
-        }
+        var created =
+                Futures.offloadIfMany(missing.size(), () -> createAll(missing, quota, refused));
+        var _ = created.whenComplete((_, _) -> creationsInFlight.addAndGet(-missing.size()));
         // The answer is made on the connection's thread: the one that applies metadata has others
         // waiting.
-        return CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new))
+        return created.copy()
                 .completeOnTimeout(null, CREATION_WAIT_MS, TimeUnit.MILLISECONDS)
                 .thenApplyAsync(_ -> refused, context.connection().eventLoop());
     }
 
-    private CompletableFuture<Errors> create(String name) {
+    /// Returns the missing topics that `auto.create.topics.max.in.flight` allows to be created now.
+    /// The others are reported as unknown, and clients request them again.
+    private List<String> reserveMissing(Set<String> names) {
+        var image = metadata.image();
+        int limit = newTopics.autoCreationsMax();
+        var missing = new ArrayList<String>();
+        for (var name : names) {
+            if (image.topic(name) == null && TopicNames.refusal(name).isEmpty()) {
+                if (creationsInFlight.getAndUpdate(count -> count < limit ? count + 1 : count)
+                        >= limit) {
+                    break;
+                }
+                missing.add(name);
+            }
+        }
+        return missing;
+    }
+
+    private CompletableFuture<Void> createAll(
+            List<String> names, MutationQuota quota, Map<String, Errors> rejected) {
+        var creations = new ArrayList<CompletableFuture<?>>();
+        for (var name : names) {
+            creations.add(
+                    create(name, quota)
+                            .thenAccept(error -> {
+                                if (error != Errors.NONE) {
+                                    rejected.put(name, error);
+                                }
+                            }));
+        }
+        return CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Errors> create(String name, MutationQuota quota) {
         for (var topic : coordinatorTopics) {
             if (name.equals(topic.name())) {
                 return topic.ensure();
@@ -176,10 +214,11 @@ public final class MetadataHandler
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
         return newTopics
-                .createOnDemand(name)
+                .createOnDemand(name, quota)
                 .thenApply(outcome ->
                         outcome instanceof Outcome.Refused(var error, _)
                                         && error != Errors.TOPIC_ALREADY_EXISTS
+                                        && error != Errors.THROTTLING_QUOTA_EXCEEDED
                                         && error != Errors.REQUEST_TIMED_OUT // Not there yet.
                                         && error != Errors.POLICY_VIOLATION // Unknown, as in Kafka.
                                 ? error

@@ -3,6 +3,7 @@ package io.moldau.broker.api;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigChange;
 import io.moldau.broker.config.ConfigChanges;
+import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.Outcome;
 import java.util.ArrayList;
@@ -44,11 +45,25 @@ public final class NewTopics {
         return settings.get().getBoolean("auto.create.topics.enable");
     }
 
-    /// Creates a topic because somebody asked for it: the broker's defaults hold.
-    CompletableFuture<Outcome> createOnDemand(String name) {
+    /// The most auto-creations that may be in flight on this node.
+    int autoCreationsMax() {
+        return settings.get().getInt("auto.create.topics.max.in.flight");
+    }
+
+    static int partitionsOf(CreateTopic command) {
+        return command.assignment().isEmpty()
+                ? command.partitionCount()
+                : command.assignment().size();
+    }
+
+    /// Auto-creates a topic with the broker's defaults.
+    CompletableFuture<Outcome> createOnDemand(String name, MutationQuota quota) {
         var command = command(name, BY_DEFAULT, (short) BY_DEFAULT, List.of(), Map.of());
         return policies.createTopic(
-                command, Map.of(), metadata.image(), () -> metadata.submitForAll(command));
+                command,
+                Map.of(),
+                metadata.image(),
+                () -> metadata.submitWithin(quota, partitionsOf(command), command));
     }
 
     /// Calls `create` if the policies accept the topic.

@@ -4,6 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ListenerOptions;
 import io.moldau.broker.net.ListenerConfig;
 import io.moldau.broker.net.NetConfig;
+import io.moldau.broker.net.RequestLimits;
 import io.moldau.broker.security.LiveSecurity;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ final class Listening {
                 config.getLong("connections.max.idle.ms"),
                 config.getInt("socket.send.buffer.bytes"),
                 config.getInt("socket.receive.buffer.bytes"),
-                config.getInt("socket.listen.backlog.size"));
+                config.getInt("socket.listen.backlog.size"),
+                RequestLimits.read(config::getInt));
     }
 }

@@ -133,10 +133,9 @@ final class LogSettings {
                     ofInt(
                                     "max.decompressed.message.bytes",
                                     Integer.MAX_VALUE - 8,
-                                    "The largest single record after decompression.")
+                                    "The largest record of a compressed batch, after decompression.")
                             .allowing(Range.between(1, Integer.MAX_VALUE - 8))
-                            .clusterWide()
-                            .waitingFor(TopicSettings.DECOMPRESSION),
+                            .clusterWide(),
                     ofType(
                                     "log.message.timestamp.type",
                                     ConfigDef.Type.STRING,

@@ -2,13 +2,20 @@ package io.moldau.broker.config;
 
 import io.moldau.log.LogConfig;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Settings as typed values. Most have their defaults, which are read once.
 final class ReadSettings {
-    private static final String PRODUCER_EXPIRY = "producer.id.expiration.ms";
+    /// Settings of a log that a topic cannot override.
+    private static final List<String> BROKER_ONLY_LOG_SETTINGS =
+            List.of(
+                    "producer.id.expiration.ms",
+                    "max.decompressed.batch.bytes",
+                    "max.producer.ids.per.partition");
+
     private static final Layers NOTHING_SET = new Layers(Map.of(), Map.of(), Map.of());
     private static final Map<String, Object> DEFAULTS = defaults();
     private static final LogConfig TOPIC_DEFAULTS = topicDefaults();
@@ -27,7 +34,7 @@ final class ReadSettings {
         Map<String, String> settings = new HashMap<>();
         SettingTable.topic()
                 .forEach(topic -> settings.put(topic.name(), topic.fallback(NOTHING_SET)));
-        settings.put(PRODUCER_EXPIRY, DEFAULTS.get(PRODUCER_EXPIRY).toString());
+        BROKER_ONLY_LOG_SETTINGS.forEach(name -> settings.put(name, DEFAULTS.get(name).toString()));
         return LogConfig.of(settings);
     }
 
@@ -56,13 +63,17 @@ final class ReadSettings {
                 config = config.with(topic.name(), topic.fallback(layers));
             }
         }
-        return names.contains(PRODUCER_EXPIRY)
-                ? config.with(
-                        PRODUCER_EXPIRY,
-                        SettingTable.broker(PRODUCER_EXPIRY)
-                                .flatMap(layers::value)
-                                .orElseThrow()
-                                .toString())
-                : config;
+        for (String name : BROKER_ONLY_LOG_SETTINGS) {
+            if (names.contains(name)) {
+                config =
+                        config.with(
+                                name,
+                                SettingTable.broker(name)
+                                        .flatMap(layers::value)
+                                        .orElseThrow()
+                                        .toString());
+            }
+        }
+        return config;
     }
 }

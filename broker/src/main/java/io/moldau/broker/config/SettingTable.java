@@ -22,6 +22,7 @@ public final class SettingTable {
                             SaslSettings.ALL,
                             TokenSettings.ALL,
                             QuotaSettings.ALL,
+                            LimitSettings.ALL,
                             MetricsSettings.ALL,
                             LogSettings.TOPICS,
                             LogSettings.RECORDS,

@@ -18,7 +18,6 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 /// What a topic can set for itself, and what it falls back to.
 final class TopicSettings {
     static final String TIERED_STORAGE = "tiered storage";
-    static final String DECOMPRESSION = "a bound on single decompressed records";
     private static final String SHARE_GROUPS = "share groups";
 
     private static final List<TopicSetting> SEGMENTS =
@@ -209,9 +208,8 @@ final class TopicSettings {
                             ofInt(
                                             "max.decompressed.message.bytes",
                                             Integer.MAX_VALUE - 8,
-                                            "The largest single record after decompression.")
-                                    .allowing(Range.between(1, Integer.MAX_VALUE - 8))
-                                    .waitingFor(DECOMPRESSION),
+                                            "The largest record of a compressed batch, after decompression.")
+                                    .allowing(Range.between(1, Integer.MAX_VALUE - 8)),
                             plain("max.decompressed.message.bytes")),
                     behind(
                             ofType(

@@ -1,6 +1,9 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.api.Connection;
+import io.moldau.broker.quota.ClientUse;
+import io.moldau.broker.quota.FetchQuota;
+import io.moldau.broker.quota.MutationQuota;
 import io.moldau.broker.security.SaslLogin;
 import io.moldau.broker.shard.WorkTime;
 import io.netty.channel.Channel;
@@ -25,6 +28,8 @@ final class ConnectionInfo implements Connection {
     private final Promise<Void> ended;
     private volatile KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
     private @Nullable WorkTime workTime;
+    private FetchQuota fetchQuota = FetchQuota.UNLIMITED;
+    private MutationQuota mutationQuota = MutationQuota.UNLIMITED;
     private volatile String softwareName = "unknown";
     private volatile String softwareVersion = "unknown";
 
@@ -102,9 +107,21 @@ final class ConnectionInfo implements Connection {
         return softwareVersion;
     }
 
-    /// Only the event loop's.
-    void workTime(@Nullable WorkTime time) {
-        workTime = time;
+    /// Sets the quotas of the request that is about to be handled. Must run on the event loop.
+    void quotas(ClientUse use) {
+        workTime = use.time();
+        fetchQuota = use.fetchQuota();
+        mutationQuota = use.mutationQuota();
+    }
+
+    @Override
+    public FetchQuota fetchQuota() {
+        return fetchQuota;
+    }
+
+    @Override
+    public MutationQuota mutationQuota() {
+        return mutationQuota;
     }
 
     @Override

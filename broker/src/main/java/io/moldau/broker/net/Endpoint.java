@@ -91,7 +91,7 @@ public final class Endpoint implements AutoCloseable {
         this.quotas = quotas;
         this.config = config;
         this.epoll = epoll;
-        this.decoder = new RequestDecoder(router);
+        this.decoder = new RequestDecoder(router, config.requestLimits());
         this.budget = new MemoryBudget(config.queuedRequestBytesMax());
         this.admission = new Admission(config);
         this.io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();

@@ -28,7 +28,8 @@ public record NetConfig(
         long idleMsMax,
         int sendBufferBytes,
         int receiveBufferBytes,
-        int backlog) {
+        int backlog,
+        RequestLimits requestLimits) {
     public NetConfig {
         listeners = List.copyOf(listeners);
         connectionsPerIpOverrides = Map.copyOf(connectionsPerIpOverrides);
@@ -47,7 +48,8 @@ public record NetConfig(
                 600_000,
                 100 * 1024,
                 100 * 1024,
-                50);
+                50,
+                RequestLimits.DEFAULTS);
     }
 
     /// Kafka's three where there are cores for them; moving bytes takes less than half of the work.
@@ -73,7 +75,8 @@ public record NetConfig(
                 idleMsMax,
                 sendBufferBytes,
                 receiveBufferBytes,
-                backlog);
+                backlog,
+                requestLimits);
     }
 
     public NetConfig withQueuedRequestBytesMax(long bytes) {
@@ -88,7 +91,8 @@ public record NetConfig(
                 idleMsMax,
                 sendBufferBytes,
                 receiveBufferBytes,
-                backlog);
+                backlog,
+                requestLimits);
     }
 
     public NetConfig withConnections(int max, int perIpMax, Map<String, Integer> perIpOverrides) {
@@ -103,7 +107,8 @@ public record NetConfig(
                 idleMsMax,
                 sendBufferBytes,
                 receiveBufferBytes,
-                backlog);
+                backlog,
+                requestLimits);
     }
 
     public NetConfig withIdleMsMax(long ms) {
@@ -118,6 +123,7 @@ public record NetConfig(
                 ms,
                 sendBufferBytes,
                 receiveBufferBytes,
-                backlog);
+                backlog,
+                requestLimits);
     }
 }

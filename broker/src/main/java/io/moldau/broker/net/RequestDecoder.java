@@ -24,9 +24,15 @@ final class RequestDecoder {
     private static final int KEY_AND_VERSION_BYTES = 2 * Short.BYTES;
 
     private final RequestRouter router;
+    private final RequestLimits limits;
 
     RequestDecoder(RequestRouter router) {
+        this(router, RequestLimits.DEFAULTS);
+    }
+
+    RequestDecoder(RequestRouter router, RequestLimits limits) {
         this.router = router;
+        this.limits = limits;
     }
 
     /// What a frame turned out to be.
@@ -81,7 +87,14 @@ final class RequestDecoder {
             return new Decoded.Refused(handler.key() + " version " + version + " is not served");
         }
         try {
-            return decode(frame.nioBuffer(), handler, version, served, connection);
+            var bytes = frame.nioBuffer();
+            if (served) {
+                RequestScanner.check(bytes, handler.key(), version, limits);
+            }
+            return decode(bytes, handler, version, served, connection);
+        } catch (RequestScanner.LimitExceededException e) {
+            // Most responses carry errors per entry only, so none can be built without decoding.
+            return new Decoded.Refused(handler.key() + " request " + e.getMessage());
         } catch (RuntimeException e) {
             // The generated readers throw whatever comes: underflow, schema, negative sizes.
             return new Decoded.Refused(

@@ -131,7 +131,7 @@ final class RequestFlow {
             return true;
         }
         var handler = decoder.peekHandler(frame);
-        return handler != null && exchanges.admits(handler);
+        return handler != null && exchanges.admits(handler) && throttle.allowsPipelining();
     }
 
     private void start(ByteBuf frame) {
@@ -151,6 +151,11 @@ final class RequestFlow {
     }
 
     private void call(RequestDecoder.Decoded.Call call, ByteBuf frame) {
+        boolean wasTimed = connection.workTime() != null;
+        if (!throttle.admits(call.context(), call.request(), frame.readableBytes())) {
+            postponed.addFirst(frame);
+            return;
+        }
         var handler = call.handler();
         boolean keep = handler.keepsRequestBuffer();
         var exchange =
@@ -165,8 +170,10 @@ final class RequestFlow {
         exchanges.add(exchange);
         end.onRequest(exchange.wantsAnswer());
         counts.onRequest(exchange.context.clientId(), exchange.requestBytes);
-        var refusal = throttle.refusal(exchange);
-        var future = refusal == null ? handle(call) : CompletableFuture.completedFuture(refusal);
+        // The callers measure thread time only once an earlier request has resolved the quota.
+        long begun = wasTimed ? 0 : throttle.beginWork();
+        var future = handle(call);
+        throttle.endWork(begun);
         if (!keep) {
             letGo(frame);
         }

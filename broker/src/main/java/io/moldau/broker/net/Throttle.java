@@ -1,5 +1,6 @@
 package io.moldau.broker.net;
 
+import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.quota.ClientUse;
 import io.moldau.broker.shard.WorkTime;
@@ -7,7 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the client of one connection to its quotas as Kafka does: it is answered, told for how
@@ -23,6 +23,7 @@ final class Throttle {
     private @Nullable Future<?> pause;
     private long pauseEndNanos;
     private boolean lifted;
+    private long inFlightBytes;
 
     /// @param goOn called after a pause
     Throttle(
@@ -56,38 +57,39 @@ final class Throttle {
         }
     }
 
-    /// A request is about to be carried out.
+    /// Resolves the quotas of a request that is about to start.
     ///
-    /// @return the answer, if it must not be
-    @Nullable ApiMessage refusal(Exchange exchange) {
-        var context = exchange.context;
-        long waitMs =
+    /// @return false if the request must wait for the end of a pause; see [ClientUse#begin]
+    boolean admits(RequestContext context, ApiMessage request, int requestBytes) {
+        long delayMs =
                 use.begin(
                         context.principal().getName(),
                         context.clientId(),
-                        exchange.request,
+                        request,
                         context.apiVersion());
-        connection.workTime(use.time());
-        if (waitMs == 0) {
-            return null;
+        connection.quotas(use);
+        if (delayMs > 0) {
+            pause(delayMs);
         }
-        var error = Errors.THROTTLING_QUOTA_EXCEEDED;
-        var answer = exchange.handler.errorResponse(exchange.request, error, error.message());
-        ThrottleTime.tell(answer, waitMs);
-        pause(waitMs);
-        return answer;
+        if (isPausing()) {
+            return false;
+        }
+        inFlightBytes += requestBytes;
+        return true;
+    }
+
+    /// Returns true if another request may start while earlier ones are in flight. They are
+    /// recorded when they complete, so a pipeline would otherwise run past `producer_byte_rate`.
+    boolean allowsPipelining() {
+        return use.coversProduce(inFlightBytes);
     }
 
     /// A request was carried out.
     ///
     /// @param answer null if there is none
     void onAnswer(Exchange exchange, @Nullable ApiMessage answer) {
-        long pauseMs =
-                use.end(
-                        exchange.request,
-                        exchange.context.apiVersion(),
-                        exchange.requestBytes,
-                        answer);
+        inFlightBytes -= exchange.requestBytes;
+        long pauseMs = use.end(exchange.request, exchange.requestBytes);
         if (pauseMs > 0) {
             if (answer != null) {
                 ThrottleTime.tell(answer, pauseMs);

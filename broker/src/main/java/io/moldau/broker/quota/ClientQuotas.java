@@ -7,6 +7,7 @@ import io.moldau.metadata.QuotaKey;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The quotas of the cluster, and what clients of this node have used of them.
@@ -24,12 +25,14 @@ public final class ClientQuotas implements ImageListener {
     private final Map<QuotaRules.Share, RateLimit> limits = new ConcurrentHashMap<>();
     private volatile QuotaRules rules = QuotaRules.NONE;
     private volatile ClusterImage image = ClusterImage.empty();
+    private long nextSweepNanos;
     private volatile @Nullable RateLimit newcomers;
     private final Map<String, RateLimit> newcomersByListener = new ConcurrentHashMap<>();
 
     public ClientQuotas(Clock clock, QuotaWindows windows) {
         this.clock = clock;
         this.windows = windows;
+        this.nextSweepNanos = clock.monotonicNanos();
     }
 
     /// Nobody has a quota, for ever.
@@ -61,13 +64,13 @@ public final class ClientQuotas implements ImageListener {
         return clock.monotonicNanos();
     }
 
-    ClusterImage image() {
-        return image;
+    Clock clock() {
+        return clock;
     }
 
-    /// A client is kept for so long at most because of the time that threads spent on it: what it
-    /// owes counts at its next request.
-    long pauseForTimeMsMax() {
+    /// The length of one quota window, which is also the longest throttle time for
+    /// `request_percentage`.
+    long windowMs() {
         return windows.sizeMs();
     }
 
@@ -143,6 +146,11 @@ public final class ClientQuotas implements ImageListener {
     /// Whoever still holds one that is forgotten looks again, since the rules are others.
     private synchronized void forgetRested() {
         long now = nowNanos();
+        if (now - nextSweepNanos < 0) {
+            return;
+        }
+        // A sweep visits every counter, so it must not run for every new client id.
+        nextSweepNanos = now + TimeUnit.MILLISECONDS.toNanos(windows.sizeMs());
         if (limits.values().removeIf(limit -> limit.isRested(now))) {
             rules = new QuotaRules(image.quotas());
         }

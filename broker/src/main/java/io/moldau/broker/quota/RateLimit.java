@@ -58,6 +58,16 @@ public final class RateLimit {
         return owedMs(usedUpTo.get() - nowNanos);
     }
 
+    /// Returns the amount that may be used now without a pause; negative if the limit is exceeded.
+    double available(long nowNanos) {
+        return Math.min(nowNanos - usedUpTo.get(), savedNanosMax) / nanosEach;
+    }
+
+    /// Returns the amount that the rate allows in the given time.
+    double amountIn(long ms) {
+        return TimeUnit.MILLISECONDS.toNanos(ms) / nanosEach;
+    }
+
     /// Whether all is as if it had never been used.
     boolean isRested(long nowNanos) {
         return nowNanos - usedUpTo.get() >= savedNanosMax;

@@ -3,8 +3,8 @@ package io.moldau.broker.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.NodeImage;
-import io.moldau.metadata.TopicImage;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +34,9 @@ class LostLeadersTest {
 
     private CompletableFuture<Boolean> ask(String topic) {
         return LostLeaders.succeeded(
-                rig.metadata, connection, (TopicImage known) -> known.name().equals(topic));
+                rig.metadata,
+                connection,
+                () -> Stream.ofNullable(rig.metadata.image().topic(topic)));
     }
 
     @Test

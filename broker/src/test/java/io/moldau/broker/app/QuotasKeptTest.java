@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.Sources;
@@ -15,15 +16,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -130,6 +135,60 @@ class QuotasKeptTest {
             }
             assertKept("consumed", (double) RECORDS * RECORD_BYTES, BYTES_PER_S, begun);
         }
+    }
+
+    @Test
+    void aBacklogIsNotFetchedFasterByReconnecting() throws Exception {
+        admin.createTopics(List.of(new NewTopic("backlog", 8, (short) 1))).all().get();
+        var bytes = new ByteArraySerializer();
+        try (var producer = new KafkaProducer<>(client("filler"), bytes, bytes)) {
+            for (int i = 0; i < 800; i++) {
+                var _ =
+                        producer.send(
+                                new ProducerRecord<>("backlog", i % 8, null, new byte[10_000]));
+            }
+        }
+        quota("client-id", "reconnecting", "consumer_byte_rate", 100_000);
+        var partitions =
+                IntStream.range(0, 8).mapToObj(i -> new TopicPartition("backlog", i)).toList();
+
+        long begun = System.nanoTime();
+        long consumed = 0;
+        while (consumed == 0 || System.nanoTime() - begun < 2_000_000_000L) {
+            var consumer =
+                    new KafkaConsumer<>(
+                            client("reconnecting"),
+                            new ByteArrayDeserializer(),
+                            new ByteArrayDeserializer());
+            consumer.assign(partitions);
+            partitions.forEach(partition -> consumer.seek(partition, 0));
+            consumed += 10_000L * consumer.poll(Duration.ofMillis(500)).count();
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
+
+        // One window is granted in advance.
+        assertKept("consumed", consumed - 100_000.0, 100_000, begun);
+    }
+
+    @Test
+    void oneRequestCannotCreateTopicsBeyondTheMutationQuota() throws Exception {
+        quota("client-id", "burst", "controller_mutation_rate", 2);
+        var topics =
+                IntStream.range(0, 30)
+                        .mapToObj(i -> new NewTopic("burst" + i, 1, (short) 1))
+                        .toList();
+
+        try (var burst = Admin.create(client("burst"))) {
+            var results =
+                    burst.createTopics(
+                            topics, new CreateTopicsOptions().retryOnQuotaViolation(false));
+            assertThatThrownBy(results.all()::get)
+                    .hasCauseInstanceOf(ThrottlingQuotaExceededException.class);
+        }
+
+        assertThat(admin.listTopics().names().get())
+                .filteredOn(name -> name.startsWith("burst"))
+                .hasSizeBetween(2, 15);
     }
 
     /// They share the only network thread and the partition.

@@ -33,7 +33,6 @@ class StrayKeysTest {
                 "num.replica.fetchers=4    | there are no replica fetchers.",
                 "transaction.state.log.min.isr=5 | on a majority of its voters.",
                 "listener.name.client.num.partitions=3 | has no effect for one listener alone.",
-                "max.decompressed.message.bytes=5 | it waits for a bound on single decompressed",
             })
     void warnsOnceAndSaysWhy(String given, String why) {
         assertThat(warnings(given))
@@ -45,8 +44,8 @@ class StrayKeysTest {
     }
 
     @Test
-    void isSilentAboutADeferredSettingThatKeepsItsDefault() {
-        assertThat(warnings("max.decompressed.message.bytes=2147483639")).isEmpty();
+    void isSilentAboutTheDecompressionLimit() {
+        assertThat(warnings("max.decompressed.message.bytes=5")).isEmpty();
     }
 
     @Test

@@ -190,7 +190,18 @@ class EndpointPluginsTest {
         return EndpointFixture.start(
                 _ ->
                         new NetConfig(
-                                listeners, 1, 1 << 20, 1 << 24, 100, 100, Map.of(), -1, -1, -1, 50),
+                                listeners,
+                                1,
+                                1 << 20,
+                                1 << 24,
+                                100,
+                                100,
+                                Map.of(),
+                                -1,
+                                -1,
+                                -1,
+                                50,
+                                RequestLimits.DEFAULTS),
                 new SaslHandshakeHandler(),
                 new SaslAuthenticateHandler(),
                 new Toy<MetadataRequestData, MetadataResponseData>(

@@ -135,6 +135,24 @@ final class ThrottleTest {
     }
 
     @Test
+    void pipelinedProducesDoNotRunPastTheQuota() {
+        // given
+        pass(11);
+        produced = new CompletableFuture<>();
+        channel.writeInbound(
+                Unpooled.wrappedBuffer(
+                        Frames.joined(
+                                Frames.produce(2, 1, new byte[1000]),
+                                Frames.produce(3, 1, new byte[1000]))));
+
+        // when
+        produced.complete(new ProduceResponseData());
+
+        // then
+        assertThat(answers()).isEqualTo(2);
+    }
+
+    @Test
     void whoPausesIsNotTakenForIdle() {
         pass(5);
 

@@ -14,6 +14,7 @@ import io.moldau.metadata.QuotaKey;
 import java.net.InetAddress;
 import java.util.List;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,7 +55,7 @@ class ClientUseTest {
     private static long produce(ClientUse use, String user, String clientId, int bytes) {
         var request = new ProduceRequestData();
         use.begin(user, clientId, request, (short) 12);
-        return use.end(request, (short) 12, bytes, null);
+        return use.end(request, bytes);
     }
 
     @Test
@@ -103,21 +104,64 @@ class ClientUseTest {
 
         // A millisecond is a tenth percent of a second, hence of a hundred seconds; one window at
         // most.
-        assertThat(use.end(request, (short) 12, 0, null)).isEqualTo(1000);
+        assertThat(use.end(request, 0)).isEqualTo(1000);
     }
 
     @Test
-    void whoChangesTooManyTopicsIsRefusedOrWaitsAfterwards() {
-        metadata.withTopic("orders", 10);
+    void topicsBeyondTheMutationQuotaAreRejected() {
         quota(QuotaEntity.ofUser(EDU), QuotaKey.CONTROLLER_MUTATION_RATE, 1);
         var use = new ClientUse(quotas);
-        var request = new DeleteTopicsRequestData().setTopicNames(List.of("orders"));
+        var request = new DeleteTopicsRequestData();
 
-        assertThat(use.begin("edu", "", request, (short) 5)).isZero();
-        assertThat(use.end(request, (short) 5, 0, null)).isZero();
-        assertThat(use.begin("edu", "", request, (short) 5)).isBetween(9000L, 9001L);
-        assertThat(use.begin("edu", "", request, (short) 4)).isZero();
-        assertThat(use.end(request, (short) 4, 0, null)).isBetween(19_000L, 19_001L);
+        use.begin("edu", "", request, (short) 5);
+        assertThat(use.mutationQuota().tryRecord(10)).isTrue();
+        assertThat(use.end(request, 0)).isZero();
+
+        use.begin("edu", "", request, (short) 5);
+        assertThat(use.mutationQuota().tryRecord(10)).isFalse();
+        assertThat(use.end(request, 0)).isBetween(9000L, 9001L);
+    }
+
+    @Test
+    void anOldClientBeyondTheMutationQuotaIsServedAndThrottled() {
+        quota(QuotaEntity.ofUser(EDU), QuotaKey.CONTROLLER_MUTATION_RATE, 1);
+        var use = new ClientUse(quotas);
+        var request = new DeleteTopicsRequestData();
+
+        use.begin("edu", "", request, (short) 4);
+
+        assertThat(use.mutationQuota().tryRecord(10)).isTrue();
+        assertThat(use.mutationQuota().tryRecord(10)).isTrue();
+        assertThat(use.end(request, 0)).isBetween(19_000L, 19_001L);
+    }
+
+    @Test
+    void theFirstProduceAfterAReconnectIsDelayedOnce() {
+        producerRate(QuotaEntity.ofUser(EDU), 20 * KILO);
+        assertThat(pauseSeconds("edu", "etl")).isEqualTo(4);
+        var reconnected = new ClientUse(quotas);
+
+        assertThat(reconnected.begin("edu", "etl", new MetadataRequestData(), (short) 12)).isZero();
+        assertThat(reconnected.begin("edu", "etl", new ProduceRequestData(), (short) 12))
+                .isBetween(4000L, 4001L);
+        assertThat(reconnected.begin("edu", "etl", new ProduceRequestData(), (short) 12)).isZero();
+    }
+
+    @Test
+    void aThrottledConsumerIsNotStarvedByAnotherThatSharesItsQuota() {
+        quota(QuotaEntity.ofUser(EDU), QuotaKey.CONSUMER_BYTE_RATE, KILO);
+        var request = new FetchRequestData();
+        var fast = new ClientUse(quotas);
+        var slow = new ClientUse(quotas);
+        fast.begin("edu", "fast", request, (short) 12);
+        slow.begin("edu", "slow", request, (short) 12);
+
+        fast.fetchQuota().record(fast.fetchQuota().availableBytes());
+        assertThat(slow.fetchQuota().availableBytes()).isZero();
+        clock.pass(slow.end(request, 0));
+        fast.fetchQuota().record(fast.fetchQuota().availableBytes());
+
+        assertThat(slow.fetchQuota().availableBytes()).isEqualTo(KILO);
     }
 
     @Test

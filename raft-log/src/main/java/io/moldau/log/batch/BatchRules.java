@@ -14,10 +14,35 @@ public record BatchRules(
         long beforeMaxMs,
         long afterMaxMs,
         int maxBytes,
-        boolean transactional) {
+        boolean transactional,
+        DecompressionLimits decompression) {
+    /// Rules without limits on decompression.
+    public BatchRules(
+            boolean keysRequired,
+            boolean stampsAppendTime,
+            long beforeMaxMs,
+            long afterMaxMs,
+            int maxBytes,
+            boolean transactional) {
+        this(
+                keysRequired,
+                stampsAppendTime,
+                beforeMaxMs,
+                afterMaxMs,
+                maxBytes,
+                transactional,
+                DecompressionLimits.NONE);
+    }
+
     /// The same for batches of a transaction.
     public BatchRules forTransactions() {
         return new BatchRules(
-                keysRequired, stampsAppendTime, beforeMaxMs, afterMaxMs, maxBytes, true);
+                keysRequired,
+                stampsAppendTime,
+                beforeMaxMs,
+                afterMaxMs,
+                maxBytes,
+                true,
+                decompression);
     }
 }

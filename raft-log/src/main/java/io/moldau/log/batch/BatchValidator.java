@@ -136,6 +136,7 @@ public final class BatchValidator {
 
     private @Nullable BatchFault checkRecords(ByteBuffer batch, BatchRules rules, long nowMs) {
         try {
+            reader.limit(rules.decompression());
             reader.open(batch, batch.position(), batch.remaining());
             return walk(batch, rules, nowMs);
         } catch (MalformedBatchException e) {

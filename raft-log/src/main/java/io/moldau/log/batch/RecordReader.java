@@ -43,6 +43,7 @@ public final class RecordReader {
     private final BufferSupplier buffers = BufferSupplier.create();
     private @Nullable ByteBuffer plain;
     private @Nullable InputStream compressed;
+    private DecompressionLimits limits = DecompressionLimits.NONE;
     private byte[] window; // Once a compressed batch has come.
     private int position;
     private int limit;
@@ -97,6 +98,11 @@ public final class RecordReader {
         position = from;
         limit = to;
         windowStart = 0;
+    }
+
+    /// Sets the limits that [#next] applies to compressed batches from now on.
+    void limit(DecompressionLimits decompression) {
+        limits = decompression;
     }
 
     /// Steps over one record, whose fields are then to be had below.
@@ -183,6 +189,9 @@ public final class RecordReader {
             throw new MalformedBatchException("record of impossible length " + length);
         }
         long end = consumed() + length;
+        if (plain == null) {
+            limits.check(length, end);
+        }
         readByte(); // Attributes: unused in every version so far.
         timestampDelta = readVarlong();
         offsetDelta = readVarint();

@@ -145,6 +145,47 @@ class BatchValidatorTest {
         }
     }
 
+    /// As in Kafka 4.4.0: a value of 993 bytes makes a record of 1,000, and uncompressed records
+    /// are exempt.
+    @ParameterizedTest
+    @MethodSource("codecs")
+    void limitsTheSizeOfADecompressedRecord(Compression codec) {
+        var rules = rulesWith(new DecompressionLimits(1000, Long.MAX_VALUE));
+
+        var atLimit =
+                validator.check(
+                        batch().compressed(codec).record(NOW_MS, null, "x".repeat(993)).build(),
+                        rules,
+                        NOW_MS);
+        var above =
+                validator.check(
+                        batch().compressed(codec).record(NOW_MS, null, "x".repeat(994)).build(),
+                        rules,
+                        NOW_MS);
+
+        assertThat(atLimit).isNull();
+        if (codec.equals(Compression.NONE)) {
+            assertThat(above).isNull();
+        } else {
+            assertThat(above.error()).isEqualTo(Errors.INVALID_RECORD);
+            assertThat(above.message()).contains("max.decompressed.message.bytes 1000");
+        }
+    }
+
+    @Test
+    void limitsTheSizeOfADecompressedBatch() {
+        var batch = batch().compressed(Compression.gzip().build()).records(1000).build();
+
+        var fault = validator.check(batch, rulesWith(new DecompressionLimits(1000, 2000)), NOW_MS);
+
+        assertThat(fault.error()).isEqualTo(Errors.INVALID_RECORD);
+        assertThat(fault.message()).contains("max.decompressed.batch.bytes 2000");
+    }
+
+    private static BatchRules rulesWith(DecompressionLimits limits) {
+        return new BatchRules(false, false, Long.MAX_VALUE, Long.MAX_VALUE, 1 << 20, false, limits);
+    }
+
     @Test
     void refusesABatchThatIsTooLarge() {
         // given

@@ -1,0 +1,134 @@
+package io.moldau.broker.net;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+
+/// Checks one encoded request against the [RequestLimits] before it is decoded.
+///
+/// The scan allocates nothing per entry and stops at the first count that exceeds a limit, so its
+/// cost is bounded by the limits and not by the size of the frame.
+final class RequestScanner {
+    /// Keyed arrays up to this length are cheap to decode whatever their keys are.
+    private static final int SHORT_ARRAY_MAX = 100;
+
+    private static final Map<Integer, WireLayout> LAYOUTS = new ConcurrentHashMap<>();
+
+    private final ByteBuffer frame;
+    private final RequestLimits limits;
+    private long entries;
+    private long keyedEntries;
+    private long fieldBytes;
+
+    /// Signals that a request exceeds a limit. The message names the setting.
+    static final class LimitExceededException extends RuntimeException {
+        LimitExceededException(String setting, int limit) {
+            super("exceeds %s=%s".formatted(setting, limit), null, false, false);
+        }
+    }
+
+    private RequestScanner(ByteBuffer frame, RequestLimits limits) {
+        this.frame = frame;
+        this.limits = limits;
+    }
+
+    /// Scans the header and body. The position of `frame` does not change.
+    ///
+    /// @throws LimitExceededException if the request exceeds a limit
+    /// @throws RuntimeException if the request is malformed
+    static void check(ByteBuffer frame, ApiKeys key, short version, RequestLimits limits) {
+        if (!limits.admitsAnyFrameOf(frame.remaining())) {
+            var layout =
+                    LAYOUTS.computeIfAbsent(
+                            key.id << Short.SIZE | version,
+                            _ -> WireLayout.ofRequest(key, version));
+            new RequestScanner(frame.duplicate(), limits).scan(layout);
+        }
+    }
+
+    private void scan(WireLayout layout) {
+        switch (layout) {
+            case WireLayout.Fixed(var bytes) -> skip(bytes);
+            case WireLayout.Bytes(var length, var copied) -> {
+                int bytes = readLength(length);
+                skip(bytes);
+                countBytes(copied ? bytes : 0);
+            }
+            case WireLayout.Array array -> scanArray(array);
+            case WireLayout.Structure(var fields, var nullable) -> {
+                if (!nullable || frame.get() >= 0) {
+                    for (int i = 0; i < fields.size(); i++) {
+                        scan(fields.get(i));
+                    }
+                }
+            }
+            case WireLayout.Tags(var known) -> scanTags(known);
+        }
+    }
+
+    private void scanArray(WireLayout.Array array) {
+        int count = readLength(array.length());
+        countEntries(count);
+        if (array.keyed() && count > SHORT_ARRAY_MAX) {
+            keyedEntries += count;
+            if (keyedEntries > limits.keyedEntries()) {
+                throw new LimitExceededException(
+                        "max.request.keyed.entries", limits.keyedEntries());
+            }
+        }
+        for (int i = 0; i < count; i++) {
+            scan(array.element());
+        }
+    }
+
+    /// A known field is read by its type and not by its declared size, as the generated classes do.
+    private void scanTags(Map<Integer, WireLayout> known) {
+        int count = Math.max(0, ByteUtils.readUnsignedVarint(frame));
+        countEntries(count);
+        for (int i = 0; i < count; i++) {
+            var field = known.get(ByteUtils.readUnsignedVarint(frame));
+            int bytes = Math.max(0, ByteUtils.readUnsignedVarint(frame));
+            if (field == null) {
+                skip(bytes);
+                countBytes(bytes);
+            } else {
+                scan(field);
+            }
+        }
+    }
+
+    /// Returns 0 for null.
+    private int readLength(WireLayout.Length encoding) {
+        int length =
+                switch (encoding) {
+                    case INT16 -> frame.getShort();
+                    case INT32 -> frame.getInt();
+                    case COMPACT -> ByteUtils.readUnsignedVarint(frame) - 1;
+                };
+        return Math.max(0, length);
+    }
+
+    private void skip(int bytes) {
+        if (bytes > frame.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        frame.position(frame.position() + bytes);
+    }
+
+    private void countEntries(int count) {
+        entries += count;
+        if (entries > limits.entries()) {
+            throw new LimitExceededException("max.request.entries", limits.entries());
+        }
+    }
+
+    private void countBytes(int bytes) {
+        fieldBytes += bytes;
+        if (fieldBytes > limits.fieldBytes()) {
+            throw new LimitExceededException("max.request.field.bytes", limits.fieldBytes());
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.moldau.broker.quota;
+
+import io.moldau.env.Clock;
+import org.jspecify.annotations.Nullable;
+
+/// The `consumer_byte_rate` of one connection's client, as a fetch sees it. Thread-safe.
+///
+/// A response may carry the bytes that the client has saved, plus one quota window in advance, so
+/// the throttle time that follows is about one window. A client that has exceeded its quota gets no
+/// records, on any connection, until that connection has waited out its throttle time.
+public final class FetchQuota {
+    public static final FetchQuota UNLIMITED = new FetchQuota(null, Clock.system(), 0);
+
+    private final @Nullable RateLimit limit;
+    private final Clock clock;
+    private final long windowMs;
+
+    /// True if the last response throttled the connection. Its next response may then carry records
+    /// even if other connections have exceeded the shared quota again, so that it does not starve.
+    private volatile boolean throttled;
+
+    FetchQuota(@Nullable RateLimit limit, Clock clock, long windowMs) {
+        this.limit = limit;
+        this.clock = clock;
+        this.windowMs = windowMs;
+    }
+
+    /// Returns the bytes of records that a response may carry now; 0 if it may carry none.
+    public int availableBytes() {
+        if (limit == null) {
+            return Integer.MAX_VALUE;
+        }
+        double saved = limit.available(clock.monotonicNanos());
+        if (saved < 0 && !throttled) {
+            return 0;
+        }
+        return (int) Math.max(1, Math.max(0, saved) + limit.amountIn(windowMs));
+    }
+
+    /// Records the bytes of records in a response.
+    public void record(long bytes) {
+        if (limit != null) {
+            limit.use((double) bytes, clock.monotonicNanos());
+        }
+    }
+
+    /// Returns the throttle time of the response that is about to be sent.
+    long onResponse() {
+        if (limit == null) {
+            return 0;
+        }
+        long throttleMs = limit.pauseMs(clock.monotonicNanos());
+        throttled = throttleMs > 0;
+        return throttleMs;
+    }
+}
