@@ -6,6 +6,7 @@ import io.moldau.cli.NodeSecurity.Certificate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +36,7 @@ class ClusterInfoTest {
                         2, "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                         3, "example.Authorizer");
 
-        assertThat(new NodeSecurity(authorizers, List.of()).sentences())
+        assertThat(new NodeSecurity(new TreeMap<>(authorizers), List.of()).sentences())
                 .singleElement()
                 .asString()
                 .contains("built-in on node 1, 2; example.Authorizer on node 3");

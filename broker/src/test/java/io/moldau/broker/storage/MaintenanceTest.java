@@ -148,7 +148,7 @@ class MaintenanceTest {
     @Test
     void aLargeFileGoesPieceByPiece() throws Exception {
         // given
-        var folder = Files.createDirectory(root.resolve("orders-0.7-delete"));
+        var folder = Files.createDirectory(root.resolve("orders-0.7fJcCQUdQxGGR1lxN6lqMg-delete"));
         var segment = folder.resolve("00000000000000000000.log");
         try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.setLength(LARGE_BYTES);
