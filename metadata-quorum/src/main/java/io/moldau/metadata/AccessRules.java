@@ -32,6 +32,10 @@ public final class AccessRules {
         this.byPattern = byPattern;
     }
 
+    public long size() {
+        return byPattern.values().stream().mapToLong(Set::size).sum();
+    }
+
     public boolean isEmpty() {
         return byPattern.isEmpty();
     }

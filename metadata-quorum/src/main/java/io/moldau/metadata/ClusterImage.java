@@ -33,6 +33,9 @@ public final class ClusterImage {
     /// Since which groups of KIP-848 are served.
     public static final int CONSUMER_GROUPS_LEVEL = 3;
 
+    /// From this level on a command may take 8 MiB instead of 2 MiB.
+    public static final int LARGE_COMMANDS_LEVEL = 5;
+
     /// The level from which every transaction starts with a command, and pending transactional
     /// offsets are ordered with the other commands of their group.
     public static final int ORDERED_TRANSACTIONS_LEVEL = 5;

@@ -25,4 +25,14 @@ public interface CommittedOffsets {
 
     /// Groups that have at least one committed offset; a copy.
     Set<String> groups();
+
+    /// Returns true if the group has at least one committed offset.
+    default boolean contains(String group) {
+        return !all(group).isEmpty();
+    }
+
+    /// Returns the number of committed offsets of all groups. Visits every topic of every group.
+    default long count() {
+        return groups().stream().mapToLong(group -> all(group).size()).sum();
+    }
 }

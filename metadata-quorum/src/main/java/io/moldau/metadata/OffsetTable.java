@@ -51,6 +51,22 @@ final class OffsetTable implements CommittedOffsets {
     }
 
     @Override
+    public boolean contains(String group) {
+        return groups.containsKey(group);
+    }
+
+    @Override
+    public long count() {
+        long count = 0;
+        for (var topics : groups.values()) {
+            for (var offsets : topics.values()) {
+                count += offsets.size();
+            }
+        }
+        return count;
+    }
+
+    @Override
     public List<PastOffsets> past(String group) {
         return history.of(group);
     }

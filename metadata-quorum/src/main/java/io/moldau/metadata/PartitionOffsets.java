@@ -15,7 +15,7 @@ final class PartitionOffsets {
     private volatile AtomicReferenceArray<@Nullable CommittedRows> slots =
             new AtomicReferenceArray<>(1);
 
-    /// Only the writer's.
+    /// Other threads may read a stale value.
     private int used;
 
     PartitionOffsets(Uuid topicId) {
@@ -57,6 +57,10 @@ final class PartitionOffsets {
                     "more offsets removed than there were, the last of partition %s",
                     partition);
         }
+    }
+
+    int size() {
+        return used;
     }
 
     boolean isEmpty() {

@@ -13,8 +13,13 @@ import org.apache.ratis.util.TimeDuration;
 
 /// Ratis's settings; none of those that matter is left at its default.
 final class RatisSettings {
-    /// The largest log entry. A batch is kept well below; a single command may take all of it.
+    /// The largest log entry that nodes of every version accept. A batch is kept well below; a
+    /// single command may take all of it.
     static final int MAX_ENTRY_BYTES = 2 << 20;
+
+    /// The largest log entry from `ClusterImage.LARGE_COMMANDS_LEVEL` on. Ratis allocates a write
+    /// buffer of this size.
+    static final int MAX_LARGE_ENTRY_BYTES = 8 << 20;
 
     /// How many bytes of log come between two snapshots, at least and at most.
     private static final long SNAPSHOT_AFTER_BYTES_MIN = 512L << 10;
@@ -53,8 +58,8 @@ final class RatisSettings {
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         Log.setSegmentCacheNumMax(properties, 2);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
-        Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(MAX_ENTRY_BYTES));
-        Log.setWriteBufferSize(properties, SizeInBytes.valueOf(MAX_ENTRY_BYTES + 64 * 1024));
+        Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(MAX_LARGE_ENTRY_BYTES));
+        Log.setWriteBufferSize(properties, SizeInBytes.valueOf(MAX_LARGE_ENTRY_BYTES + 64 * 1024));
         // Otherwise every entry is followed by one more, which tells the others of its commit and
         // is
         // itself written and synced by all. RaftLink tells them.

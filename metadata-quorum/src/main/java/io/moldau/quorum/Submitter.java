@@ -2,6 +2,7 @@ package io.moldau.quorum;
 
 import static io.moldau.env.Invariant.check;
 
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommandCodec;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
@@ -43,6 +44,8 @@ final class Submitter {
     /// The rest of an entry is Ratis's, and the batch's header.
     static final int MAX_COMMAND_BYTES = RatisSettings.MAX_ENTRY_BYTES - 64 * 1024;
 
+    static final int MAX_LARGE_COMMAND_BYTES = RatisSettings.MAX_LARGE_ENTRY_BYTES - 64 * 1024;
+
     private static final long PATIENCE_MS = 10_000;
     private static final long APPEND_TIMEOUT_MS = 5_000;
     private static final long RETRY_MS = 20;
@@ -78,12 +81,16 @@ final class Submitter {
     CompletableFuture<Outcome> submit(MetadataCommand asked) {
         var command = CommandCodec.formOf(asked, featureLevel.getAsInt());
         var encoded = CommandCodec.encode(command);
-        if (encoded.getSerializedSize() > MAX_COMMAND_BYTES) {
+        int maxBytes =
+                featureLevel.getAsInt() >= ClusterImage.LARGE_COMMANDS_LEVEL
+                        ? MAX_LARGE_COMMAND_BYTES
+                        : MAX_COMMAND_BYTES;
+        if (encoded.getSerializedSize() > maxBytes) {
             return CompletableFuture.completedFuture(
                     new Outcome.Refused(
                             Errors.MESSAGE_TOO_LARGE,
                             "The change takes %s bytes, more than the %s that the metadata log takes."
-                                    .formatted(encoded.getSerializedSize(), MAX_COMMAND_BYTES)));
+                                    .formatted(encoded.getSerializedSize(), maxBytes)));
         }
         return enqueue(new Submission(command, encoded, new CompletableFuture<>(), deadline()));
     }

@@ -7,6 +7,8 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AddAccessRule;
 import io.moldau.metadata.MetadataCommand.RemoveAccessRule;
 import io.moldau.metadata.Outcome;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +17,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// @param nodeId this node
 public record AccessControl(MetadataAccess metadata, int nodeId, boolean isEnforced)
         implements AclStore {
+    /// Overlapping filters delete and report an ACL once each. This bounds the matches of one
+    /// request beyond the number of ACLs.
+    private static final int REPEATED_MATCHES_MAX = 10_000;
 
     @Override
     public CompletableFuture<List<AclBinding>> describe(AclBindingFilter filter) {
@@ -67,11 +73,30 @@ public record AccessControl(MetadataAccess metadata, int nodeId, boolean isEnfor
     @Override
     public CompletableFuture<List<AclDeleteResult>> delete(
             RequestContext client, List<AclBindingFilter> filters) {
-        return Futures.inOrder(filters.stream().map(this::deleteMatching).toList());
+        return Futures.offloadIfMany(filters.size(), () -> deleteAll(filters));
     }
 
-    private CompletableFuture<AclDeleteResult> deleteMatching(AclBindingFilter filter) {
-        return Futures.inOrder(matching(filter).stream().map(this::delete).toList())
+    private CompletableFuture<List<AclDeleteResult>> deleteAll(List<AclBindingFilter> filters) {
+        var acls = metadata.image().accessRules().inOrder();
+        var matches = new ArrayList<List<AclBinding>>();
+        long total = 0;
+        for (var filter : filters) {
+            matches.add(acls.stream().filter(filter::matches).toList());
+            total += matches.getLast().size();
+            if (total > (long) acls.size() + REPEATED_MATCHES_MAX) {
+                var rejected =
+                        new AclDeleteResult(
+                                Errors.POLICY_VIOLATION.exception(
+                                        "The filters match the same ACLs too many times."));
+                return CompletableFuture.completedFuture(
+                        Collections.nCopies(filters.size(), rejected));
+            }
+        }
+        return Futures.inOrder(matches.stream().map(this::deleteMatching).toList());
+    }
+
+    private CompletableFuture<AclDeleteResult> deleteMatching(List<AclBinding> acls) {
+        return Futures.inOrder(acls.stream().map(this::delete).toList())
                 .thenApply(AclDeleteResult::new);
     }
 

@@ -81,14 +81,21 @@ public final class DescribeConfigsHandler
 
     private DescribeConfigsResponseData describe(DescribeConfigsRequestData request) {
         var response = new DescribeConfigsResponseData();
+        boolean hasGroups =
+                request.resources().stream()
+                        .anyMatch(asked -> asked.resourceType() == ConfigResource.Type.GROUP.id());
+        Function<String, Optional<ConfigEntry>> groupDefaults =
+                hasGroups ? ofAllGroups() : _ -> Optional.empty();
         for (var asked : request.resources()) {
-            response.results().add(describe(request, asked));
+            response.results().add(describe(request, asked, groupDefaults));
         }
         return response;
     }
 
     private DescribeConfigsResult describe(
-            DescribeConfigsRequestData request, DescribeConfigsResource asked) {
+            DescribeConfigsRequestData request,
+            DescribeConfigsResource asked,
+            Function<String, Optional<ConfigEntry>> groupDefaults) {
         var resource =
                 new ConfigResource(
                         ConfigResource.Type.forId(asked.resourceType()), asked.resourceName());
@@ -102,7 +109,7 @@ public final class DescribeConfigsHandler
                 .setResourceType(asked.resourceType())
                 .setResourceName(asked.resourceName())
                 .setConfigs(
-                        entries(resource).stream()
+                        entries(resource, groupDefaults).stream()
                                 .filter(entry ->
                                         keys == null
                                                 || keys.isEmpty()
@@ -112,7 +119,8 @@ public final class DescribeConfigsHandler
                                 .toList());
     }
 
-    private List<ConfigEntry> entries(ConfigResource resource) {
+    private List<ConfigEntry> entries(
+            ConfigResource resource, Function<String, Optional<ConfigEntry>> groupDefaults) {
         var overrides = metadata.image().configs(resource);
         return switch (resource.type()) {
             case TOPIC -> settings.get().describeTopic(overrides);
@@ -128,7 +136,7 @@ public final class DescribeConfigsHandler
                             .sorted(Map.Entry.comparingByKey())
                             .map(DescribeConfigsHandler::loggerEntry)
                             .toList();
-            case GROUP -> ResourceSettings.GROUP.describe(overrides, ofAllGroups());
+            case GROUP -> ResourceSettings.GROUP.describe(overrides, groupDefaults);
             case CLIENT_METRICS -> ResourceSettings.CLIENT_METRICS.describe(overrides);
             case UNKNOWN -> List.of();
         };

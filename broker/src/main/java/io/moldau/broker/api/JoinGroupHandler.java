@@ -7,6 +7,7 @@ import io.moldau.broker.group.GroupAnswer.Joined;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupEvent.Join;
 import io.moldau.broker.group.GroupEvent.Protocol;
+import io.moldau.env.RareLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,6 +18,8 @@ import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMe
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// `JoinGroup`, API key 11, versions 0–9.
 ///
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// - v9: a leader that came back may skip the assignment (KIP-814)
 public final class JoinGroupHandler
         implements RequestHandler<JoinGroupRequestData, JoinGroupResponseData> {
+    private static final RareLog REJECTIONS =
+            new RareLog(LoggerFactory.getLogger(JoinGroupHandler.class), Level.WARN);
+
     private static final short ID_ROUND_TRIP_VERSION = 4;
     private static final short NULL_PROTOCOL_VERSION = 7;
     private static final short SKIP_ASSIGNMENT_VERSION = 9;
@@ -57,7 +63,27 @@ public final class JoinGroupHandler
         }
         return groups.ask(
                         request.groupId(), Joined.class, caller -> event(context, request, caller))
-                .thenApply(joined -> response(joined, version));
+                .thenApply(joined -> {
+                    if (joined.error() == Errors.MESSAGE_TOO_LARGE) {
+                        logTooLarge(context, request);
+                    }
+                    return response(joined, version);
+                });
+    }
+
+    /// The response has no field for a message.
+    private void logTooLarge(RequestContext context, JoinGroupRequestData request) {
+        long bytes =
+                request.protocols().stream()
+                        .mapToLong(protocol ->
+                                (long) protocol.name().length() + protocol.metadata().length)
+                        .sum();
+        REJECTIONS
+                .event()
+                .addKeyValue("group", request.groupId())
+                .addKeyValue("clientId", context.clientId())
+                .addKeyValue("reason", groups.settings().sizeExceeded(bytes))
+                .log("rejected join: member metadata is too large");
     }
 
     private static Join event(RequestContext context, JoinGroupRequestData request, Caller caller) {

@@ -19,6 +19,11 @@ public final class FetchSession {
     private int epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
     private volatile long lastUsedNanos;
 
+    /// The number of partitions that the cache has counted for this session.
+    private int counted;
+
+    private boolean closed;
+
     FetchSession(int id, boolean usesTopicIds, long nowNanos) {
         this.id = id;
         this.usesTopicIds = usesTopicIds;
@@ -60,6 +65,19 @@ public final class FetchSession {
             }
         }
         return List.copyOf(targets.values());
+    }
+
+    /// Returns the change in the number of partitions since the last call; 0 once closed.
+    synchronized int recount() {
+        int change = closed ? 0 : targets.size() - counted;
+        counted += change;
+        return change;
+    }
+
+    /// Returns the number of partitions that were counted for this session.
+    synchronized int close() {
+        closed = true;
+        return counted;
     }
 
     private void put(Uuid topicId, String topic, FetchPartition asked) {

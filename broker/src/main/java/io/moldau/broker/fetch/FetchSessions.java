@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
@@ -16,12 +17,23 @@ public final class FetchSessions {
     private static final long EVICT_AFTER_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final int sessionsMax;
+    private final int partitionsMax;
     private final Clock clock;
+
+    /// Partitions in all sessions.
+    private final AtomicLong partitions = new AtomicLong();
+
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
 
     /// @param sessionsMax `max.incremental.fetch.session.cache.slots`; 0 serves every fetch without
     ///   a session
     public FetchSessions(int sessionsMax, Clock clock) {
+        this(sessionsMax, Integer.MAX_VALUE, clock);
+    }
+
+    /// @param partitionsMax `max.incremental.fetch.session.cache.partitions`
+    public FetchSessions(int sessionsMax, int partitionsMax, Clock clock) {
+        this.partitionsMax = partitionsMax;
         this.sessionsMax = sessionsMax;
         this.clock = clock;
     }
@@ -31,11 +43,11 @@ public final class FetchSessions {
     /// @param withTopicIds version 13 and above: topics are given by id
     public FetchPlan plan(FetchRequestData request, short version, boolean withTopicIds) {
         if (version < 7 || request.sessionEpoch() == FetchMetadata.FINAL_EPOCH) {
-            sessions.remove(request.sessionId());
+            remove(request.sessionId());
             return withoutSession(request);
         }
         if (request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH) {
-            sessions.remove(request.sessionId());
+            remove(request.sessionId());
             return opened(request, withTopicIds);
         }
         return continued(request, withTopicIds);
@@ -55,11 +67,15 @@ public final class FetchSessions {
     }
 
     private FetchPlan opened(FetchRequestData request, boolean withTopicIds) {
-        if (request.topics().isEmpty() || !hasRoom()) {
+        long requested =
+                request.topics().stream().mapToLong(topic -> topic.partitions().size()).sum();
+        if (request.topics().isEmpty() || !hasRoom(requested)) {
             return withoutSession(request);
         }
         var session = newSession(withTopicIds);
-        return new FetchPlan.Read(session.id(), session.update(request), session, true);
+        var targets = session.update(request);
+        partitions.addAndGet(session.recount());
+        return new FetchPlan.Read(session.id(), targets, session, true);
     }
 
     private FetchPlan continued(FetchRequestData request, boolean withTopicIds) {
@@ -74,20 +90,41 @@ public final class FetchSessions {
             return new FetchPlan.Refused(Errors.INVALID_FETCH_SESSION_EPOCH);
         }
         var targets = session.update(request);
+        int added = session.recount();
+        if (added != 0 && partitions.addAndGet(added) > partitionsMax && added > 0) {
+            // The client sends a full request next, which is served without a session.
+            remove(session.id());
+            return new FetchPlan.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
+        }
         if (targets.isEmpty()) {
-            sessions.remove(session.id());
+            remove(session.id());
             return withoutSession(request);
         }
         return new FetchPlan.Read(session.id(), targets, session, false);
     }
 
-    private synchronized boolean hasRoom() {
-        if (sessions.size() < sessionsMax) {
+    private void remove(int sessionId) {
+        var session = sessions.remove(sessionId);
+        if (session != null) {
+            partitions.addAndGet(-session.close());
+        }
+    }
+
+    private boolean fits(long requested) {
+        return sessions.size() < sessionsMax && partitions.get() + requested <= partitionsMax;
+    }
+
+    private synchronized boolean hasRoom(long requested) {
+        if (fits(requested)) {
             return true;
         }
         long now = clock.monotonicNanos();
-        sessions.values().removeIf(session -> now - session.lastUsedNanos() > EVICT_AFTER_NANOS);
-        return sessions.size() < sessionsMax;
+        for (var session : sessions.values()) {
+            if (now - session.lastUsedNanos() > EVICT_AFTER_NANOS) {
+                remove(session.id());
+            }
+        }
+        return fits(requested);
     }
 
     private FetchSession newSession(boolean withTopicIds) {

@@ -172,8 +172,11 @@ public final class ClassicGroup implements Group {
             bytes += member.assignment().size();
             bytes += member.metadata(state.protocolName().orElse("")).size();
         }
-        if (bytes > GroupSettings.GROUP_BYTES_MAX) {
-            assignmentFailed(Errors.UNKNOWN_SERVER_ERROR, "the assignment is too large", nowMs);
+        if (bytes > state.settings().maxBytes()) {
+            assignmentFailed(
+                    Errors.UNKNOWN_SERVER_ERROR,
+                    "the assignment is too large: " + state.settings().sizeExceeded(bytes),
+                    nowMs);
         } else {
             state.phase(new Phase.Completing(state.save()));
         }
@@ -408,5 +411,10 @@ public final class ClassicGroup implements Group {
                 protocolName().orElse(""),
                 isStable(),
                 members());
+    }
+
+    /// Returns the number of member ids that were issued and not yet used.
+    int pendingMemberCount() {
+        return state.roster().pending().size();
     }
 }

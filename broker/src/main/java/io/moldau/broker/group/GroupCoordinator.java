@@ -314,6 +314,23 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 });
     }
 
+    public GroupSettings settings() {
+        return settings;
+    }
+
+    /// Counts the members of the groups that this node coordinates.
+    public CompletableFuture<GroupUsage> usage() {
+        var total = CompletableFuture.completedFuture(GroupUsage.NONE);
+        for (var table : tables) {
+            var part =
+                    CompletableFuture.supplyAsync(
+                            () -> GroupUsage.of(table.slots().all(), store.image()),
+                            table.strand());
+            total = total.thenCombine(part, GroupUsage::plus);
+        }
+        return total;
+    }
+
     private Set<String> storedGroups() {
         var ids = new HashSet<>(store.image().groupIds());
         ids.addAll(store.image().consumerGroups().keySet());

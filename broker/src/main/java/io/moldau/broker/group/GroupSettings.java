@@ -11,6 +11,7 @@ import java.util.function.ToLongFunction;
 ///
 /// @param maxSize members of one group
 /// @param offsetsRetentionMs how long offsets outlive their group
+/// @param maxBytes metadata and assignments of one classic group
 /// @param consumers what groups of KIP-848 go by that have no settings of their own
 public record GroupSettings(
         int minSessionTimeoutMs,
@@ -20,19 +21,43 @@ public record GroupSettings(
         int offsetMetadataMaxBytes,
         long offsetsRetentionMs,
         long offsetsRetentionCheckIntervalMs,
-        ConsumerGroupSettings consumers) {
+        ConsumerGroupSettings consumers,
+        int maxBytes) {
 
     /// Member ids given out and not yet used, per group. A client that gets no id is told to try
     /// again, and those that were given expire with the session timeout.
     static final int PENDING_MEMBERS_MAX = 10_000;
 
-    /// Kafka keeps a group in one record of `__consumer_offsets`, so its `max.message.bytes` bounds
-    /// a group there. The same bound here.
-    static final int GROUP_BYTES_MAX = 1_048_588;
+    private static final int DEFAULT_MAX_BYTES = 1_048_588;
+
+    /// A group is saved in one metadata command, which also holds its members' ids and hosts.
+    private static final int LARGEST_MAX_BYTES = 7 << 20;
 
     /// A new member cannot heartbeat before its first generation, so its death would go unnoticed
     /// while a long rebalance lasts: it is asked to join again after this.
     static final int NEW_MEMBER_JOIN_TIMEOUT_MS = (int) TimeUnit.MINUTES.toMillis(5);
+
+    /// Settings with the default `maxBytes`.
+    public GroupSettings(
+            int minSessionTimeoutMs,
+            int maxSessionTimeoutMs,
+            int initialRebalanceDelayMs,
+            int maxSize,
+            int offsetMetadataMaxBytes,
+            long offsetsRetentionMs,
+            long offsetsRetentionCheckIntervalMs,
+            ConsumerGroupSettings consumers) {
+        this(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialRebalanceDelayMs,
+                maxSize,
+                offsetMetadataMaxBytes,
+                offsetsRetentionMs,
+                offsetsRetentionCheckIntervalMs,
+                consumers,
+                DEFAULT_MAX_BYTES);
+    }
 
     public static GroupSettings defaults() {
         return new GroupSettings(
@@ -78,7 +103,8 @@ public record GroupSettings(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
-                consumers);
+                consumers,
+                maxBytes);
     }
 
     public GroupSettings withConsumers(ConsumerGroupSettings changed) {
@@ -90,7 +116,30 @@ public record GroupSettings(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
-                changed);
+                changed,
+                maxBytes);
+    }
+
+    /// Kafka stores a group in one record of `__consumer_offsets`, so operators raise that topic's
+    /// `max.message.bytes` for large groups. The same setting raises the limit here; it never
+    /// lowers it.
+    public GroupSettings withMaxMessageBytes(int bytes) {
+        return new GroupSettings(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialRebalanceDelayMs,
+                maxSize,
+                offsetMetadataMaxBytes,
+                offsetsRetentionMs,
+                offsetsRetentionCheckIntervalMs,
+                consumers,
+                Math.clamp(bytes, DEFAULT_MAX_BYTES, LARGEST_MAX_BYTES));
+    }
+
+    /// Describes a size above [#maxBytes] and the remedy.
+    public String sizeExceeded(long bytes) {
+        return "%s bytes exceed the limit of %s; max.message.bytes of __consumer_offsets raises it up to %s"
+                .formatted(bytes, maxBytes, LARGEST_MAX_BYTES);
     }
 
     public GroupSettings withMaxSize(int members) {
@@ -102,6 +151,7 @@ public record GroupSettings(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
-                consumers);
+                consumers,
+                maxBytes);
     }
 }

@@ -54,8 +54,8 @@ final class JoinRules {
         if (!fits(join)) {
             return Errors.INCONSISTENT_GROUP_PROTOCOL;
         }
-        if (payloadBytes(join) > GroupSettings.GROUP_BYTES_MAX) {
-            return Errors.INVALID_REQUEST;
+        if (payloadBytes(join) > settings.maxBytes()) {
+            return Errors.MESSAGE_TOO_LARGE;
         }
         return isFull(join) ? Errors.GROUP_MAX_SIZE_REACHED : Errors.NONE;
     }

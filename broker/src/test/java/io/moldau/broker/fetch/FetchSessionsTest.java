@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class FetchSessionsTest {
     private static final short VERSION = 12;
     private final TestClock clock = new TestClock();
-    private final FetchSessions sessions = new FetchSessions(2, clock);
+    private final FetchSessions sessions = new FetchSessions(2, 100, clock);
 
     @Test
     void anOldClientIsServedWithoutASession() {
@@ -161,5 +161,30 @@ class FetchSessionsTest {
         public long monotonicNanos() {
             return nanos;
         }
+    }
+
+    @Test
+    void partitionsBeyondTheCacheLimitAreFetchedWithoutASession() {
+        var cached = (FetchPlan.Read) sessions.plan(range(0, 60), (short) 12, false);
+        var uncached = (FetchPlan.Read) sessions.plan(range(0, 60), (short) 12, false);
+        var grown =
+                sessions.plan(
+                        range(60, 120).setSessionId(cached.sessionId()).setSessionEpoch(1),
+                        (short) 12,
+                        false);
+        var afterEviction = (FetchPlan.Read) sessions.plan(range(0, 100), (short) 12, false);
+
+        assertThat(uncached.sessionId()).isZero();
+        assertThat(uncached.targets()).hasSize(60);
+        assertThat(grown).isEqualTo(new FetchPlan.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND));
+        assertThat(afterEviction.sessionId()).isPositive();
+    }
+
+    private static FetchRequestData range(int from, int to) {
+        var topic = new FetchRequestData.FetchTopic().setTopic("t");
+        for (int i = from; i < to; i++) {
+            topic.partitions().add(new FetchRequestData.FetchPartition().setPartition(i));
+        }
+        return new FetchRequestData().setSessionEpoch(0).setTopics(List.of(topic));
     }
 }

@@ -199,7 +199,7 @@ class ClassicGroupTest {
             a.sendJoin();
 
             // then
-            assertThat(a.join.error()).isEqualTo(Errors.INVALID_REQUEST);
+            assertThat(a.join.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
         }
     }
 

@@ -1,0 +1,39 @@
+package io.moldau.broker.group;
+
+import io.moldau.metadata.ClusterImage;
+import java.util.Collection;
+
+/// The members of the groups that a node coordinates.
+///
+/// @param members includes member ids that were issued and not yet used
+/// @param bytes metadata and assignments of classic members
+public record GroupUsage(long members, long bytes) {
+    static final GroupUsage NONE = new GroupUsage(0, 0);
+
+    /// Must run on the executor of the slots' table.
+    static GroupUsage of(Collection<GroupSlot> slots, ClusterImage image) {
+        long members = 0;
+        long bytes = 0;
+        for (var slot : slots) {
+            if (slot.group instanceof ClassicGroup classic) {
+                members += classic.roster().size() + classic.pendingMemberCount();
+                bytes += classic.roster().stream().mapToLong(GroupUsage::bytesOf).sum();
+            } else {
+                var saved = image.consumerGroup(slot.id());
+                members += saved == null ? 0 : saved.members().size();
+            }
+        }
+        return new GroupUsage(members, bytes);
+    }
+
+    private static long bytesOf(Member member) {
+        return member.assignment().size()
+                + member.protocols().stream()
+                        .mapToLong(protocol -> protocol.metadata().size())
+                        .sum();
+    }
+
+    GroupUsage plus(GroupUsage other) {
+        return new GroupUsage(members + other.members, bytes + other.bytes);
+    }
+}

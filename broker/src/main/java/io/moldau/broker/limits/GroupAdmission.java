@@ -1,0 +1,123 @@
+package io.moldau.broker.limits;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.group.GroupUsage;
+import io.moldau.env.Clock;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.Outcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Checks requests against the limits on groups, members and committed offsets. Members that are in
+/// a group, and offsets that replace committed ones, are always admitted. Thread-safe.
+///
+/// The methods return the rejection, or null if the request is admitted.
+final class GroupAdmission {
+    private final MetadataStore store;
+    private final Supplier<CompletableFuture<GroupUsage>> usage;
+    private final Supplier<BrokerConfig> settings;
+    private final SampledCount groups;
+    private final SampledCount offsets;
+    private final SampledCount members;
+    private final SampledCount memberBytes;
+    private CompletableFuture<Void> sampling = CompletableFuture.completedFuture(null);
+
+    GroupAdmission(
+            MetadataStore store,
+            Supplier<CompletableFuture<GroupUsage>> usage,
+            Supplier<BrokerConfig> settings,
+            Clock clock) {
+        this.store = store;
+        this.usage = usage;
+        this.settings = settings;
+        this.groups = new SampledCount(clock);
+        this.offsets = new SampledCount(clock);
+        this.members = new SampledCount(clock);
+        this.memberBytes = new SampledCount(clock);
+    }
+
+    /// @param bytes the size of the new member's metadata
+    CompletableFuture<Outcome.@Nullable Refused> admitMember(String groupId, long bytes) {
+        var config = settings.get();
+        long membersMax = Limit.MEMBERS.valueIn(config);
+        long bytesMax = Limit.MEMBER_BYTES.valueIn(config);
+        boolean stale = members.isStale(1, membersMax) || memberBytes.isStale(bytes, bytesMax);
+        var sampled = stale ? sampleMembers() : CompletableFuture.<Void>completedFuture(null);
+        return sampled.thenApply(_ -> {
+            if (!members.fits(1, membersMax)) {
+                return Limit.MEMBERS.reject(config);
+            }
+            if (!memberBytes.fits(bytes, bytesMax)) {
+                return Limit.MEMBER_BYTES.reject(config);
+            }
+            if (!admitsGroup(groupId, config)) {
+                return Limit.GROUPS.reject(config);
+            }
+            members.add(1);
+            memberBytes.add(bytes);
+            return null;
+        });
+    }
+
+    private synchronized CompletableFuture<Void> sampleMembers() {
+        if (sampling.isDone()) {
+            sampling =
+                    usage.get()
+                            .thenAccept(sample -> {
+                                members.update(sample.members());
+                                memberBytes.update(sample.bytes());
+                            });
+        }
+        return sampling;
+    }
+
+    /// @param partitions the number of partitions in the commit
+    /// @param uncommitted counts those of them for which the group has no offset; called only near
+    ///   the limit
+    Outcome.@Nullable Refused admitCommit(
+            String groupId, long partitions, LongSupplier uncommitted) {
+        var config = settings.get();
+        long limit = Limit.OFFSETS.valueIn(config);
+        if (offsets.isStale(partitions, limit)) {
+            offsets.update(store.offsets().count());
+        }
+        boolean first = !store.offsets().contains(groupId);
+        long added = first ? partitions : 0;
+        if (!offsets.fits(partitions, limit)) {
+            added = uncommitted.getAsLong();
+        }
+        if (!offsets.fits(added, limit)) {
+            return Limit.OFFSETS.reject(config);
+        }
+        if (first && !admitsGroup(groupId, config)) {
+            return Limit.GROUPS.reject(config);
+        }
+        offsets.add(added);
+        return null;
+    }
+
+    private boolean admitsGroup(String groupId, BrokerConfig config) {
+        var image = store.image();
+        if (isSaved(groupId, image) || store.offsets().contains(groupId)) {
+            return true;
+        }
+        long limit = Limit.GROUPS.valueIn(config);
+        if (groups.isStale(1, limit)) {
+            long offsetsOnly =
+                    store.offsets().groups().stream().filter(id -> !isSaved(id, image)).count();
+            groups.update(offsetsOnly + image.groupIds().size() + image.consumerGroups().size());
+        }
+        if (!groups.fits(1, limit)) {
+            return false;
+        }
+        groups.add(1);
+        return true;
+    }
+
+    private static boolean isSaved(String groupId, ClusterImage image) {
+        return image.group(groupId) != null || image.consumerGroup(groupId) != null;
+    }
+}

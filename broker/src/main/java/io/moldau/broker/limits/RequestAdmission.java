@@ -1,0 +1,149 @@
+package io.moldau.broker.limits;
+
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.group.GroupUsage;
+import io.moldau.env.Clock;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.Outcome;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Checks decoded requests against the limits that are not tied to a single metadata command.
+public final class RequestAdmission {
+    /// Clients name each resource once; a few repetitions are served, as in Kafka.
+    private static final int REPETITIONS_MAX = 32;
+
+    private static final CompletableFuture<Outcome.@Nullable Refused> ADMITTED =
+            CompletableFuture.completedFuture(null);
+
+    private static final Set<ApiKeys> UNCHECKED =
+            Set.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.HEARTBEAT);
+
+    private final MetadataStore store;
+    private final Supplier<BrokerConfig> settings;
+    private final GroupAdmission groups;
+
+    /// @param usage samples the members that this node coordinates
+    public RequestAdmission(
+            MetadataStore store,
+            Supplier<CompletableFuture<GroupUsage>> usage,
+            Supplier<BrokerConfig> settings,
+            Clock clock) {
+        this.store = store;
+        this.settings = settings;
+        this.groups = new GroupAdmission(store, usage, settings, clock);
+    }
+
+    /// Returns handlers that check each request before the given ones see it.
+    public List<RequestHandler<?, ?>> inFrontOf(List<RequestHandler<?, ?>> handlers) {
+        return handlers.stream()
+                .<RequestHandler<?, ?>>map(handler ->
+                        UNCHECKED.contains(handler.key())
+                                ? handler
+                                : new LimitedHandler<>(handler, this))
+                .toList();
+    }
+
+    /// Completes with the rejection, or with null. It is complete on return unless the request adds
+    /// a group member.
+    CompletableFuture<Outcome.@Nullable Refused> check(ApiMessage request) {
+        return switch (request) {
+            case JoinGroupRequestData join when join.memberId().isEmpty() ->
+                    groups.admitMember(
+                            join.groupId(),
+                            join.protocols().stream()
+                                    .mapToLong(protocol -> protocol.metadata().length)
+                                    .sum());
+            case ConsumerGroupHeartbeatRequestData heartbeat when heartbeat.memberEpoch() == 0 ->
+                    groups.admitMember(heartbeat.groupId(), 0);
+            case OffsetCommitRequestData commit -> resultOf(checkCommit(commit));
+            case TxnOffsetCommitRequestData commit -> resultOf(checkCommit(commit));
+            default -> resultOf(checkCost(request));
+        };
+    }
+
+    private static CompletableFuture<Outcome.@Nullable Refused> resultOf(
+            Outcome.@Nullable Refused rejection) {
+        return rejection == null ? ADMITTED : CompletableFuture.completedFuture(rejection);
+    }
+
+    private Outcome.@Nullable Refused checkCost(ApiMessage request) {
+        var config = settings.get();
+        if (RequestCost.resources(request) > Limit.REQUEST_RESOURCES.valueIn(config)) {
+            return Limit.REQUEST_RESOURCES.reject(config);
+        }
+        return RequestCost.repetitions(request) > REPETITIONS_MAX
+                ? new Outcome.Refused(
+                        Errors.INVALID_REQUEST,
+                        "The request repeats more than %s entries.".formatted(REPETITIONS_MAX))
+                : null;
+    }
+
+    private Outcome.@Nullable Refused checkCommit(OffsetCommitRequestData commit) {
+        long partitions = 0;
+        for (var topic : commit.topics()) {
+            partitions += topic.partitions().size();
+        }
+        return groups.admitCommit(
+                commit.groupId(),
+                partitions,
+                () ->
+                        commit.topics().stream()
+                                .mapToLong(topic ->
+                                        uncommitted(
+                                                commit.groupId(),
+                                                topic.name(),
+                                                topic.topicId(),
+                                                topic.partitions().stream()
+                                                        .mapToInt(partition ->
+                                                                partition.partitionIndex())))
+                                .sum());
+    }
+
+    private Outcome.@Nullable Refused checkCommit(TxnOffsetCommitRequestData commit) {
+        long partitions = 0;
+        for (var topic : commit.topics()) {
+            partitions += topic.partitions().size();
+        }
+        return groups.admitCommit(
+                commit.groupId(),
+                partitions,
+                () ->
+                        commit.topics().stream()
+                                .mapToLong(topic ->
+                                        uncommitted(
+                                                commit.groupId(),
+                                                topic.name(),
+                                                topic.topicId(),
+                                                topic.partitions().stream()
+                                                        .mapToInt(partition ->
+                                                                partition.partitionIndex())))
+                                .sum());
+    }
+
+    /// Counts the existing partitions for which the group has no offset.
+    private long uncommitted(String groupId, String name, Uuid topicId, IntStream partitions) {
+        var topic = name.isEmpty() ? store.image().topic(topicId) : store.image().topic(name);
+        return topic == null
+                ? 0
+                : partitions
+                        .filter(partition ->
+                                topic.hasPartition(partition)
+                                        && store.offsets().get(groupId, topic.name(), partition)
+                                                == null)
+                        .count();
+    }
+}
