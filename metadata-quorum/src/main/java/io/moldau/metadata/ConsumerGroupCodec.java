@@ -4,6 +4,8 @@ import io.moldau.metadata.ConsumerGroupImage.Protocol;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.proto.metadata.ConsumerGroup;
 import io.moldau.proto.metadata.ConsumerMember;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.TreeMap;
 import org.pcollections.HashTreePMap;
@@ -57,6 +59,7 @@ final class ConsumerGroupCodec {
     }
 
     private static ConsumerMember encode(ConsumerGroupImage.Member member) {
+        var partitions = ProtoValues.byTopic(member.partitions());
         var proto =
                 ConsumerMember.newBuilder()
                         .setMemberId(member.memberId())
@@ -66,7 +69,12 @@ final class ConsumerGroupCodec {
                         .addAllTopics(member.topics())
                         .setEpoch(member.epoch())
                         .setPreviousEpoch(member.previousEpoch())
-                        .addAllPartitions(ProtoValues.byTopic(member.partitions()));
+                        .addAllPartitions(partitions);
+        if (!member.assignmentEpochs().isEmpty()) {
+            for (var partition : ProtoValues.partitions(partitions)) {
+                proto.addAssignmentEpochs(member.assignmentEpochs().get(partition));
+            }
+        }
         if (member.instanceId() != null) {
             proto.setInstanceId(member.instanceId());
         }
@@ -103,6 +111,11 @@ final class ConsumerGroupCodec {
     }
 
     private static ConsumerGroupImage.Member decode(ConsumerMember proto) {
+        var partitions = ProtoValues.partitions(proto.getPartitionsList());
+        var assignmentEpochs = new HashMap<PartitionId, Integer>();
+        for (int i = 0; i < proto.getAssignmentEpochsCount(); i++) {
+            assignmentEpochs.put(partitions.get(i), proto.getAssignmentEpochs(i));
+        }
         return new ConsumerGroupImage.Member(
                 proto.getMemberId(),
                 proto.hasInstanceId() ? proto.getInstanceId() : null,
@@ -115,7 +128,8 @@ final class ConsumerGroupCodec {
                 proto.hasAssignor() ? proto.getAssignor() : null,
                 proto.getEpoch(),
                 proto.getPreviousEpoch(),
-                PartitionId.copyOf(ProtoValues.partitions(proto.getPartitionsList())),
-                proto.hasClassic() ? decode(proto.getClassic()) : null);
+                PartitionId.copyOf(partitions),
+                proto.hasClassic() ? decode(proto.getClassic()) : null,
+                Collections.unmodifiableMap(assignmentEpochs));
     }
 }

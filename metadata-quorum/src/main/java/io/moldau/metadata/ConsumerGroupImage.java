@@ -3,6 +3,7 @@ package io.moldau.metadata;
 import com.google.protobuf.ByteString;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
@@ -29,6 +30,8 @@ public record ConsumerGroupImage(
     /// @param partitions those that nobody else may have, be it that the member is asked to let go
     ///   of them
     /// @param classic what a member has that speaks the classic protocol; `null` for all others
+    /// @param assignmentEpochs the member epoch in which each of `partitions` was assigned
+    ///   (KIP-1251); empty if an older node wrote the member
     public record Member(
             String memberId,
             @Nullable String instanceId,
@@ -42,7 +45,8 @@ public record ConsumerGroupImage(
             int epoch,
             int previousEpoch,
             Set<PartitionId> partitions,
-            @Nullable Classic classic) {}
+            @Nullable Classic classic,
+            Map<PartitionId, Integer> assignmentEpochs) {}
 
     /// What a member says of itself in JoinGroup.
     public record Classic(int sessionTimeoutMs, List<Protocol> protocols) {}

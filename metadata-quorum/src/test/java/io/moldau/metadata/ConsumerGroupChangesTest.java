@@ -36,7 +36,8 @@ class ConsumerGroupChangesTest {
                     4,
                     3,
                     Set.of(new PartitionId(id(7), 0), new PartitionId(id(7), 1)),
-                    null);
+                    null,
+                    Map.of(new PartitionId(id(7), 0), 4, new PartitionId(id(7), 1), 2));
 
     private static final ConsumerGroupImage.Member BERT =
             new ConsumerGroupImage.Member(
@@ -56,7 +57,8 @@ class ConsumerGroupChangesTest {
                             10_000,
                             List.of(
                                     new ConsumerGroupImage.Protocol(
-                                            "range", ByteString.copyFromUtf8("t")))));
+                                            "range", ByteString.copyFromUtf8("t")))),
+                    Map.of());
 
     private static ChangeConsumerGroup change(
             int epoch, List<ConsumerGroupImage.Member> changed, List<String> removed) {

@@ -33,10 +33,14 @@ public final class ConsumerGroupDescribeHandler
 
     private final GroupCoordinator groups;
     private final MetadataStore store;
+    private final boolean isEnabled;
 
-    public ConsumerGroupDescribeHandler(GroupCoordinator groups, MetadataStore store) {
+    /// @param isEnabled whether `group.coordinator.rebalance.protocols` includes `consumer`
+    public ConsumerGroupDescribeHandler(
+            GroupCoordinator groups, MetadataStore store, boolean isEnabled) {
         this.groups = groups;
         this.store = store;
+        this.isEnabled = isEnabled;
     }
 
     @Override
@@ -47,6 +51,13 @@ public final class ConsumerGroupDescribeHandler
     @Override
     public CompletableFuture<ConsumerGroupDescribeResponseData> handle(
             RequestContext context, ConsumerGroupDescribeRequestData request) {
+        if (!isEnabled) {
+            return CompletableFuture.completedFuture(
+                    errorResponse(
+                            request,
+                            Errors.UNSUPPORTED_VERSION,
+                            ConsumerGroupHeartbeatHandler.DISABLED));
+        }
         var described =
                 request.groupIds().stream()
                         .map(groupId -> describe(groupId, request.includeAuthorizedOperations()))
@@ -110,7 +121,7 @@ public final class ConsumerGroupDescribeHandler
                 .setClientHost(known.clientHost())
                 .setSubscribedTopicNames(known.topics())
                 .setSubscribedTopicRegex(known.topicRegex() == null ? "" : known.topicRegex())
-                .setAssignment(assignment(member.assigned(), image))
+                .setAssignment(assignment(known.partitions(), image))
                 .setTargetAssignment(assignment(member.target(), image))
                 .setMemberType(known.classic() == null ? CONSUMER_MEMBER : CLASSIC_MEMBER);
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.broker.group.TopicAuthorizer;
 import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.Heartbeat;
 import io.moldau.metadata.PartitionId;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -28,10 +30,22 @@ public final class ConsumerGroupHeartbeatHandler
                 ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
     private static final short OWN_ID_VERSION = 1;
 
-    private final GroupCoordinator groups;
+    static final String DISABLED =
+            "The consumer protocol is disabled by group.coordinator.rebalance.protocols.";
 
-    public ConsumerGroupHeartbeatHandler(GroupCoordinator groups) {
+    private final GroupCoordinator groups;
+    private final boolean isEnabled;
+    private final Function<RequestContext, TopicAuthorizer> authorizers;
+
+    /// @param isEnabled whether `group.coordinator.rebalance.protocols` includes `consumer`
+    /// @param authorizers for the topics that a regular expression matches
+    public ConsumerGroupHeartbeatHandler(
+            GroupCoordinator groups,
+            boolean isEnabled,
+            Function<RequestContext, TopicAuthorizer> authorizers) {
         this.groups = groups;
+        this.isEnabled = isEnabled;
+        this.authorizers = authorizers;
     }
 
     @Override
@@ -42,6 +56,10 @@ public final class ConsumerGroupHeartbeatHandler
     @Override
     public CompletableFuture<ConsumerGroupHeartbeatResponseData> handle(
             RequestContext context, ConsumerGroupHeartbeatRequestData request) {
+        if (!isEnabled) {
+            return CompletableFuture.completedFuture(
+                    errorResponse(request, Errors.UNSUPPORTED_VERSION, DISABLED));
+        }
         if (!groups.servesConsumerGroups()) {
             return CompletableFuture.completedFuture(notServed(request));
         }
@@ -49,7 +67,10 @@ public final class ConsumerGroupHeartbeatHandler
         return mistake.isPresent()
                 ? CompletableFuture.completedFuture(
                         errorResponse(request, Errors.INVALID_REQUEST, mistake.get()))
-                : groups.heartbeat(request.groupId(), heartbeat(context, request))
+                : groups.heartbeat(
+                                request.groupId(),
+                                heartbeat(context, request),
+                                authorizers.apply(context))
                         .thenApply(ConsumerGroupHeartbeatHandler::response);
     }
 

@@ -24,11 +24,11 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v6: the leader epoch of what was consumed (KIP-320)
 /// - v7: static members (KIP-345)
 /// - v8: flexible versions
-/// - v9: GROUP_ID_NOT_FOUND where it was ILLEGAL_GENERATION (KIP-848)
+/// - v9: member epochs; GROUP_ID_NOT_FOUND where it was ILLEGAL_GENERATION (KIP-848)
 /// - v10: topic ids in the place of names (KIP-848)
 public final class OffsetCommitHandler
         implements RequestHandler<OffsetCommitRequestData, OffsetCommitResponseData> {
-    private static final short GROUP_ID_NOT_FOUND_VERSION = 9;
+    private static final short MEMBER_EPOCH_VERSION = 9;
     private static final short TOPIC_ID_VERSION = 10;
 
     private final GroupCoordinator groups;
@@ -83,9 +83,7 @@ public final class OffsetCommitHandler
                         request.memberId(),
                         Optional.ofNullable(request.groupInstanceId()),
                         request.generationIdOrMemberEpoch(),
-                        context.apiVersion() >= GROUP_ID_NOT_FOUND_VERSION
-                                ? Errors.GROUP_ID_NOT_FOUND
-                                : Errors.ILLEGAL_GENERATION)
+                        context.apiVersion() >= MEMBER_EPOCH_VERSION)
                 .thenApply(commits::answer);
     }
 

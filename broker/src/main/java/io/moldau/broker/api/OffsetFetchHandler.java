@@ -64,7 +64,7 @@ public final class OffsetFetchHandler
             RequestContext context, OffsetFetchRequestData request) {
         var ofMembers =
                 request.groups().stream()
-                        .filter(group -> group.memberId() != null && group.memberEpoch() >= 0)
+                        .filter(group -> group.memberId() != null || group.memberEpoch() >= 0)
                         .toList();
         return ofMembers.isEmpty()
                 ? fetch(context, request)

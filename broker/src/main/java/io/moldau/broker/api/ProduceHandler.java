@@ -96,9 +96,18 @@ public final class ProduceHandler
         }
         leaveOutReplaced(request);
         var items = itemsOf(context, request);
-        var producer = producerOf(request, items);
+        var producer = producerOf(items);
         if (producer == null) {
             return append(context, request, items);
+        }
+        if (request.transactionalId() == null) {
+            // Without the id, WRITE on it cannot have been checked.
+            return CompletableFuture.completedFuture(
+                    refused(context, request, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+        }
+        if (hasOtherProducer(items, producer)) {
+            return CompletableFuture.completedFuture(
+                    refused(context, request, Errors.INVALID_PRODUCER_ID_MAPPING));
         }
         return transactions.enter(
                 request.transactionalId(),
@@ -126,16 +135,23 @@ public final class ProduceHandler
     }
 
     /// Whose transaction the records belong to; null where they belong to none.
-    private static @Nullable ProducerEpoch producerOf(
-            ProduceRequestData request, List<AppendJob.Item> items) {
-        if (request.transactionalId() != null) {
-            for (var item : items) {
-                if (item.isTransactional()) {
-                    return item.producer();
-                }
+    private static @Nullable ProducerEpoch producerOf(List<AppendJob.Item> items) {
+        for (var item : items) {
+            if (item.isTransactional()) {
+                return item.producer();
             }
         }
         return null;
+    }
+
+    /// The transactional id of a request is verified for one producer id only.
+    private static boolean hasOtherProducer(List<AppendJob.Item> items, ProducerEpoch producer) {
+        for (var item : items) {
+            if (item.isTransactional() && item.producer().producerId() != producer.producerId()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<PartitionId> partitionsOf(List<AppendJob.Item> items) {

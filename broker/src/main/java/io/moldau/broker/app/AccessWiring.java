@@ -9,10 +9,12 @@ import io.moldau.broker.api.AccessControl;
 import io.moldau.broker.api.AclStore;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.ReadableTopics;
+import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.ListenerSpec;
+import io.moldau.broker.group.TopicAuthorizer;
 import io.moldau.broker.guard.AccessGuard;
 import io.moldau.broker.guard.Guard;
 import io.moldau.broker.guard.PluginGuard;
@@ -59,7 +61,8 @@ final class AccessWiring {
                                     Collectors.toMap(
                                             ListenerSpec::name, ListenerSpec::securityProtocol));
             var pluginGuard =
-                    new PluginGuard(plugin.get(), protocols, denials, quorum::image, createsTopics);
+                    new PluginGuard(
+                            plugin.get(), protocols, denials, quorum::image, createsTopics, clock);
             guard = Optional.of(pluginGuard);
             acls = pluginGuard.acls();
             logUnusedAcls(quorum.image());
@@ -120,6 +123,11 @@ final class AccessWiring {
 
     AclStore acls() {
         return acls;
+    }
+
+    TopicAuthorizer topicAuthorizer(RequestContext client) {
+        return guard.map(control -> control.topicAuthorizer(client))
+                .orElse(TopicAuthorizer.ALLOW_ALL);
     }
 
     ReadableTopics readableTopics() {

@@ -287,14 +287,19 @@ final class Handlers {
     }
 
     private List<RequestHandler<?, ?>> groupHandlers() {
+        boolean hasConsumerProtocol =
+                config.current()
+                        .getList("group.coordinator.rebalance.protocols")
+                        .contains("consumer");
         return List.of(
                 new FindCoordinatorHandler(metadata, groupsTopic, transactionsTopic, addresses),
                 new JoinGroupHandler(groups),
                 new SyncGroupHandler(groups),
                 new HeartbeatHandler(groups),
                 new LeaveGroupHandler(groups),
-                new ConsumerGroupHeartbeatHandler(groups),
-                new ConsumerGroupDescribeHandler(groups, store),
+                new ConsumerGroupHeartbeatHandler(
+                        groups, hasConsumerProtocol, access::topicAuthorizer),
+                new ConsumerGroupDescribeHandler(groups, store, hasConsumerProtocol),
                 new OffsetCommitHandler(
                         groups,
                         store,

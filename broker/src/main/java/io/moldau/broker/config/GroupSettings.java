@@ -62,11 +62,19 @@ final class GroupSettings {
                     limit("min", "assignment.interval.ms", 0, 0),
                     limit("max", "assignment.interval.ms", 15_000, 0),
                     ofType(
-                            "group.consumer.assignors",
-                            ConfigDef.Type.LIST,
-                            "uniform,range",
-                            "How such a group may share its partitions out; the first one holds where no"
-                                    + " member asks for any."),
+                                    "group.consumer.assignors",
+                                    ConfigDef.Type.LIST,
+                                    "uniform,range",
+                                    "The assignors that members of a consumer group can select: uniform and range, by name or by"
+                                            + " Kafka's class name. The first is the default. Any other class stops the start.")
+                            .allowing(GroupValidators.ASSIGNORS),
+                    ofType(
+                                    "group.coordinator.rebalance.protocols",
+                                    ConfigDef.Type.LIST,
+                                    "classic,consumer,streams",
+                                    "The enabled group protocols; classic is required. Without consumer, the requests of"
+                                            + " KIP-848 are rejected. streams and share have no effect.")
+                            .allowing(GroupValidators.PROTOCOLS),
                     ofType(
                                     "group.consumer.migration.policy",
                                     ConfigDef.Type.STRING,

@@ -100,9 +100,7 @@ final class KafkaKeys {
                 kafka.metrics.polling.interval.secs kafka.metrics.reporters metric.reporters
                 metrics.num.samples metrics.recording.level metrics.sample.window.ms
                 """);
-        ignore(
-                "has no effect: the classic and the consumer group protocol are both always enabled",
-                "group.coordinator.rebalance.protocols");
+
         ignore(
                 "has no effect: share groups and streams groups are not supported",
                 """

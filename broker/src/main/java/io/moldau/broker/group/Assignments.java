@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment.TopicPartition;
@@ -59,21 +60,28 @@ final class Assignments {
 
     /// What an assignment gives, by topic.
     static Collection<TopicPartition> read(ByteString assignment) {
+        return parse(assignment)
+                .<Collection<TopicPartition>>map(ConsumerProtocolAssignment::assignedPartitions)
+                .orElse(List.of());
+    }
+
+    /// Empty if the bytes are not an assignment of the consumer protocol.
+    static Optional<ConsumerProtocolAssignment> parse(ByteString assignment) {
         if (assignment.size() < VERSION_BYTES) {
-            return List.of();
+            return Optional.empty();
         }
         var buffer = assignment.asReadOnlyByteBuffer();
         short version = buffer.getShort();
         if (version < ConsumerProtocolAssignment.LOWEST_SUPPORTED_VERSION) {
-            return List.of();
+            return Optional.empty();
         }
         short readable =
                 (short) Math.min(version, ConsumerProtocolAssignment.HIGHEST_SUPPORTED_VERSION);
         try {
-            return new ConsumerProtocolAssignment(new ByteBufferAccessor(buffer), readable)
-                    .assignedPartitions();
+            return Optional.of(
+                    new ConsumerProtocolAssignment(new ByteBufferAccessor(buffer), readable));
         } catch (RuntimeException notAnAssignment) {
-            return List.of();
+            return Optional.empty();
         }
     }
 

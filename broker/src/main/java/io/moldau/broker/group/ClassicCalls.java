@@ -87,6 +87,7 @@ final class ClassicCalls {
         var told =
                 host.group.heartbeat(
                         report(join, memberId, subscription.orElseThrow()),
+                        null,
                         topics.get(),
                         table.consumerSettings(slot.id()),
                         table.nowMs());
@@ -188,6 +189,11 @@ final class ClassicCalls {
     }
 
     private void onLeave(GroupSlot slot, ConsumerHost host, GroupEvent.Leave leave) {
+        var outcomes = host.group.inOneEpoch(topics.get(), () -> remove(host, leave));
+        answer(slot, host, leave.caller(), host.group.unsaved(), new Left(outcomes));
+    }
+
+    private List<LeaverOutcome> remove(ConsumerHost host, GroupEvent.Leave leave) {
         var outcomes = new ArrayList<LeaverOutcome>();
         for (var leaver : leave.leavers()) {
             var error =
@@ -199,6 +205,6 @@ final class ClassicCalls {
                             table.nowMs());
             outcomes.add(new LeaverOutcome(leaver.memberId(), leaver.instanceId(), error));
         }
-        answer(slot, host, leave.caller(), host.group.unsaved(), new Left(outcomes));
+        return outcomes;
     }
 }

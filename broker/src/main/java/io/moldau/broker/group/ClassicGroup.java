@@ -240,6 +240,30 @@ public final class ClassicGroup implements Group {
     /// @param generation -1 for the same
     public Errors admitCommit(
             String memberId, Optional<String> instanceId, int generation, long nowMs) {
+        var error = validateCommitter(memberId, instanceId, generation);
+        if (error != Errors.NONE || state.phase() instanceof Phase.Empty) {
+            return error;
+        }
+        if (state.phase() instanceof Phase.Completing) {
+            return Errors.REBALANCE_IN_PROGRESS;
+        }
+        state.renewSession(state.roster().get(memberId), nowMs);
+        return Errors.NONE;
+    }
+
+    /// Producers treat REBALANCE_IN_PROGRESS as fatal, and their requests do not show that the
+    /// consumer is alive.
+    @Override
+    public Errors admitTransactionalCommit(
+            CommitOffsets commit,
+            String memberId,
+            Optional<String> instanceId,
+            int generation,
+            long nowMs) {
+        return validateCommitter(memberId, instanceId, generation);
+    }
+
+    private Errors validateCommitter(String memberId, Optional<String> instanceId, int generation) {
         if (state.phase() instanceof Phase.Dead) {
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
@@ -253,14 +277,7 @@ public final class ClassicGroup implements Group {
         if (error != Errors.NONE) {
             return error;
         }
-        if (!isCurrent(memberId, generation)) {
-            return Errors.ILLEGAL_GENERATION;
-        }
-        if (state.phase() instanceof Phase.Completing) {
-            return Errors.REBALANCE_IN_PROGRESS;
-        }
-        state.renewSession(state.roster().get(memberId), nowMs);
-        return Errors.NONE;
+        return isCurrent(memberId, generation) ? Errors.NONE : Errors.ILLEGAL_GENERATION;
     }
 
     @Override

@@ -6,8 +6,9 @@ import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.ConsumerGroup;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
 import io.moldau.broker.group.consumer.Heartbeat;
+import io.moldau.broker.group.consumer.RegexQuery;
+import io.moldau.broker.group.consumer.ResolvedRegex;
 import io.moldau.broker.group.consumer.Topics;
-import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// What members of KIP-848 ask of the groups of one table. Called by tasks of the table.
 final class ConsumerCalls {
@@ -91,35 +93,40 @@ final class ConsumerCalls {
 
     /// Somebody of KIP-848 reports to a classic group, or to one that nobody knows.
     private CompletableFuture<Answer> onClassic(
-            GroupSlot slot, ClassicGroup classic, Heartbeat beat) {
+            GroupSlot slot,
+            ClassicGroup classic,
+            Heartbeat beat,
+            @Nullable ResolvedRegex resolved) {
         var groupId = slot.id();
         if (classic.isDead()) {
             return CompletableFuture.completedFuture(ConsumerHost.isBeingDeleted(groupId));
         }
-        boolean isOfConsumers = Migration.mayUpgrade(classic, table.consumerSettings(groupId));
-        boolean mayUpgrade = classic.isEmpty() || isOfConsumers;
+        var settings = table.consumerSettings(groupId);
         if (beat.memberEpoch() != Heartbeat.JOINING) {
+            boolean isOfConsumers = Migration.mayUpgrade(classic, settings);
             var answer = ConsumerHost.isToJoin(groupId, isOfConsumers && table.exists(slot));
             slots.settle(slot);
             return slots.whenHeld(slot, answer);
         }
-        var upgraded =
-                mayUpgrade
-                        ? Migration.upgraded(classic, topics.get(), table.nowMs())
-                        : Optional.<ConsumerGroupImage>empty();
-        return upgraded.isPresent()
-                ? upgrade(slot, classic, upgraded.get(), beat)
-                : slots.whenHeld(slot, ConsumerHost.isClassic(groupId));
+        var obstacle = Migration.upgradeObstacle(classic, settings);
+        if (obstacle.isPresent()) {
+            return slots.whenHeld(slot, ConsumerHost.cannotUpgrade(groupId, obstacle.get()));
+        }
+        return upgrade(slot, classic, beat, resolved);
     }
 
     /// Members of a classic group go on in one of KIP-848, in which they are served as well.
     ///
     /// @param joins whom that is done for
     private CompletableFuture<Answer> upgrade(
-            GroupSlot slot, ClassicGroup classic, ConsumerGroupImage upgraded, Heartbeat joins) {
+            GroupSlot slot,
+            ClassicGroup classic,
+            Heartbeat joins,
+            @Nullable ResolvedRegex resolved) {
+        var upgraded = Migration.upgraded(classic, topics.get(), table.nowMs());
         var settings = table.consumerSettings(slot.id());
         var group = ConsumerGroup.movedOver(upgraded, settings, table.nowMs());
-        var answer = group.heartbeat(joins, topics.get(), settings, table.nowMs());
+        var answer = group.heartbeat(joins, resolved, topics.get(), settings, table.nowMs());
         if (answer.error() != Errors.NONE) {
             slots.settle(slot);
             return CompletableFuture.completedFuture(answer); // Nobody moves for that.
@@ -134,11 +141,37 @@ final class ConsumerCalls {
 
     // ---- members ----
 
+    /// The query to resolve before `beat` is processed; empty if the member has no regular
+    /// expression or its last result still applies.
+    Optional<RegexQuery> regexQuery(String groupId, Heartbeat beat, TopicAuthorizer authorizer) {
+        if (beat.memberEpoch() < Heartbeat.JOINING) {
+            return Optional.empty();
+        }
+        return table.read(
+                groupId,
+                slot -> {
+                    var regex =
+                            slot.group instanceof ConsumerHost host
+                                    ? host.group.regexOf(beat)
+                                    : beat.regexOr(Optional.empty());
+                    return regex.map(text ->
+                                    new RegexQuery(
+                                            text,
+                                            topics.get(),
+                                            authorizer.principal(),
+                                            authorizer.aclVersion()))
+                            .filter(query ->
+                                    !(slot.group instanceof ConsumerHost host
+                                            && host.group.hasResolved(beat.memberId(), query)));
+                });
+    }
+
     /// Takes the report of a member of KIP-848.
-    CompletableFuture<Answer> heartbeat(String groupId, Heartbeat beat) {
+    CompletableFuture<Answer> heartbeat(
+            String groupId, Heartbeat beat, @Nullable ResolvedRegex resolved) {
         var slot = slots.get(groupId);
         if (slot.group instanceof ClassicGroup classic) {
-            return onClassic(slot, classic, beat);
+            return onClassic(slot, classic, beat, resolved);
         }
         var host = (ConsumerHost) slot.group;
         if (host.isDead()) {
@@ -146,7 +179,11 @@ final class ConsumerCalls {
         }
         var answer =
                 host.group.heartbeat(
-                        beat, topics.get(), table.consumerSettings(groupId), table.nowMs());
+                        beat,
+                        resolved,
+                        topics.get(),
+                        table.consumerSettings(groupId),
+                        table.nowMs());
         // A save would be refused to a node that has been succeeded: without one it has to ask.
         boolean givesAgain = gives(answer, beat) && host.group.isSaved(beat.memberId());
         var told =
@@ -175,11 +212,11 @@ final class ConsumerCalls {
     }
 
     /// Whether a member of KIP-848 may read the group's offsets.
-    Errors admitFetch(String groupId, String memberId, int memberEpoch) {
+    Errors admitFetch(String groupId, @Nullable String memberId, int memberEpoch) {
         var slot = slots.get(groupId);
         var error =
                 slot.group instanceof ConsumerHost host
-                        ? host.group.admitCommit(memberId, Optional.empty(), memberEpoch, List.of())
+                        ? host.group.offsetFencing().validateFetch(memberId, memberEpoch)
                         : Errors.NONE;
         slots.settle(slot);
         return error;

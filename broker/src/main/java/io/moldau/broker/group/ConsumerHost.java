@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.ConsumerGroup;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
-import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.PartitionId;
@@ -13,8 +12,6 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 
 /// A group of KIP-848 in its table, with the answers that wait until what they tell is saved.
@@ -22,13 +19,12 @@ final class ConsumerHost implements Group {
     static final String TYPE = "consumer";
 
     final ConsumerGroup group;
-    private final Supplier<ClusterImage> image;
+
     private final UntoldAnswers untold = new UntoldAnswers();
     private boolean isDead;
 
-    ConsumerHost(ConsumerGroup group, Supplier<ClusterImage> image) {
+    ConsumerHost(ConsumerGroup group) {
         this.group = group;
-        this.image = image;
     }
 
     /// What members are told until the store has forgotten the group; they ask again. Whoever came
@@ -38,11 +34,12 @@ final class ConsumerHost implements Group {
                 Errors.COORDINATOR_NOT_AVAILABLE, "Group %s is being deleted.".formatted(groupId));
     }
 
-    /// What a member is told whose group may not take the new protocol.
-    static Answer isClassic(String groupId) {
+    /// The response to a member that joins a classic group that cannot be converted.
+    static Answer cannotUpgrade(String groupId, String reason) {
         return refused(
                 Errors.GROUP_ID_NOT_FOUND,
-                "Group %s has members of the classic protocol.".formatted(groupId));
+                "The classic group %s cannot be converted to a consumer group: %s."
+                        .formatted(groupId, reason));
     }
 
     /// What a member is told that the group has gone on without, as a classic one.
@@ -121,14 +118,7 @@ final class ConsumerHost implements Group {
 
     @Override
     public Optional<Set<String>> subscribedTopics() {
-        var now = image.get();
-        return group.subscribed()
-                .map(ids ->
-                        ids.stream()
-                                .map(now::topic)
-                                .filter(topic -> topic != null)
-                                .map(topic -> topic.name())
-                                .collect(Collectors.toUnmodifiableSet()));
+        return group.subscribed();
     }
 
     @Override
@@ -152,7 +142,17 @@ final class ConsumerHost implements Group {
             topic.partitions()
                     .forEach(p -> partitions.add(new PartitionId(topic.topicId(), p.partition())));
         }
-        return group.admitCommit(memberId, instanceId, generation, partitions);
+        return group.offsetFencing().validateCommit(memberId, generation, partitions);
+    }
+
+    @Override
+    public Errors admitTransactionalCommit(
+            CommitOffsets commit,
+            String memberId,
+            Optional<String> instanceId,
+            int generation,
+            long nowMs) {
+        return admitCommit(commit, memberId, instanceId, generation, nowMs);
     }
 
     @Override

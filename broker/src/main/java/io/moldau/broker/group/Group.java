@@ -44,6 +44,14 @@ sealed interface Group permits ClassicGroup, ConsumerHost {
             int generation,
             long nowMs);
 
+    /// Like [#admitCommit], for a TxnOffsetCommit that names a member.
+    Errors admitTransactionalCommit(
+            CommitOffsets commit,
+            String memberId,
+            Optional<String> instanceId,
+            int generation,
+            long nowMs);
+
     /// Marks the group deleted, which only an empty one can be.
     Errors delete();
 

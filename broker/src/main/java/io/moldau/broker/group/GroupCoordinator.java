@@ -5,6 +5,8 @@ import io.moldau.broker.coordinator.Strand;
 import io.moldau.broker.group.consumer.Answer;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
 import io.moldau.broker.group.consumer.Heartbeat;
+import io.moldau.broker.group.consumer.RegexQuery;
+import io.moldau.broker.group.consumer.ResolvedRegex;
 import io.moldau.broker.group.consumer.Topics;
 import io.moldau.broker.group.story.Episode;
 import io.moldau.broker.shard.Shards;
@@ -32,6 +34,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Gives every group a thread, a clock and a durable home.
 ///
@@ -219,9 +222,34 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return store.image().isAboutToReach(ClusterImage.CONSUMER_GROUPS_LEVEL);
     }
 
-    /// Hands the report of a member of KIP-848 to its group.
+    /// Processes a ConsumerGroupHeartbeat on a node without an authorizer.
     public CompletableFuture<Answer> heartbeat(String groupId, Heartbeat beat) {
-        return fromGroup(groupId, table -> table.consumers().heartbeat(groupId, beat));
+        return heartbeat(groupId, beat, TopicAuthorizer.ALLOW_ALL);
+    }
+
+    /// Processes a ConsumerGroupHeartbeat. If the member's regular expression must be resolved, the
+    /// group serves other requests until the authorizer has decided.
+    public CompletableFuture<Answer> heartbeat(
+            String groupId, Heartbeat beat, TopicAuthorizer authorizer) {
+        return fromGroup(
+                groupId,
+                table ->
+                        table.consumers()
+                                .regexQuery(groupId, beat, authorizer)
+                                .map(query -> resolveAndHeartbeat(groupId, beat, query, authorizer))
+                                .orElseGet(() -> table.consumers().heartbeat(groupId, beat, null)));
+    }
+
+    private CompletableFuture<Answer> resolveAndHeartbeat(
+            String groupId, Heartbeat beat, RegexQuery query, TopicAuthorizer authorizer) {
+        return authorizer
+                .describable(query.matches())
+                .handle((allowed, failure) ->
+                        failure == null ? new ResolvedRegex(query, allowed) : null)
+                .thenCompose(resolved ->
+                        fromGroup(
+                                groupId,
+                                table -> table.consumers().heartbeat(groupId, beat, resolved)));
     }
 
     /// @return empty for a group that nobody knows, or whose members speak the classic protocol
@@ -232,7 +260,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     }
 
     /// Whether a member of KIP-848 may read its group's offsets.
-    public CompletableFuture<Errors> admitFetch(String groupId, String memberId, int memberEpoch) {
+    public CompletableFuture<Errors> admitFetch(
+            String groupId, @Nullable String memberId, int memberEpoch) {
         return fromGroup(
                 groupId,
                 table ->
@@ -242,19 +271,24 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
 
     /// Commits offsets in a member's name, or in nobody's with generation -1.
     ///
-    /// @param groupMissing the error for a generation of a group that does not exist
+    /// @param supportsMemberEpochs whether the request version is that of KIP-848 or later
     /// @return once it is durable; refused if the member may not commit
     public CompletableFuture<Outcome> commit(
             CommitOffsets commit,
             String memberId,
             Optional<String> instanceId,
             int generation,
-            Errors groupMissing) {
+            boolean supportsMemberEpochs) {
         return fromGroup(
                 commit.group(),
                 table ->
                         table.offsets()
-                                .commit(commit, memberId, instanceId, generation, groupMissing));
+                                .commit(
+                                        commit,
+                                        memberId,
+                                        instanceId,
+                                        generation,
+                                        supportsMemberEpochs));
     }
 
     /// Has offsets committed together with a transaction, in a member's name or in nobody's: the

@@ -268,7 +268,7 @@ final class GroupTable implements Protocol<GroupSlot> {
     }
 
     ConsumerHost host(ConsumerGroup group) {
-        return new ConsumerHost(group, store::image);
+        return new ConsumerHost(group);
     }
 
     private Group saved(String groupId) {

@@ -8,6 +8,7 @@ import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.ConsumerGroupImage.Classic;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.PartitionId;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,20 +32,47 @@ final class Migration {
                 && group.roster().size() <= settings.maxSize();
     }
 
+    /// The reason why a classic group cannot be converted; empty if it can.
+    static Optional<String> upgradeObstacle(ClassicGroup group, ConsumerGroupSettings settings) {
+        if (group.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!settings.migration().allowsUpgrade()) {
+            return Optional.of("group.consumer.migration.policy does not allow it");
+        }
+        if (!group.protocolType().equals(Optional.of(Subscriptions.CONSUMER))) {
+            return Optional.of("its members are not consumers");
+        }
+        if (group.roster().size() > settings.maxSize()) {
+            return Optional.of("it has more members than group.consumer.max.size");
+        }
+        return group.roster().stream()
+                .flatMap(member -> upgradeObstacle(group, member).stream())
+                .findFirst();
+    }
+
+    private static Optional<String> upgradeObstacle(ClassicGroup group, Member member) {
+        var assignment = Assignments.parse(member.assignment());
+        if (Subscriptions.read(metadata(group, member)).isEmpty()
+                || (assignment.isEmpty() && !member.assignment().isEmpty())) {
+            return Optional.of("a member's subscription or assignment is malformed");
+        }
+        return assignment
+                .map(ConsumerProtocolAssignment::userData)
+                .filter(ByteBuffer::hasRemaining)
+                .map(_ -> "its assignor keeps user data in the assignments, which would be lost");
+    }
+
     /// A classic group as one of KIP-848.
     ///
     /// While a generation is formed it is not certain who reads what. Whoever may be reading a
     /// partition has it: members are to join again, and say then what they have.
     ///
-    /// @return empty if one of the members does not say in Kafka's way what it wants to read
-    static Optional<ConsumerGroupImage> upgraded(ClassicGroup group, Topics topics, long nowMs) {
+    /// @param group has no [#upgradeObstacle]
+    static ConsumerGroupImage upgraded(ClassicGroup group, Topics topics, long nowMs) {
         var subscriptions = new LinkedHashMap<Member, ConsumerProtocolSubscription>();
         for (var member : group.roster()) {
-            var subscription = Subscriptions.read(metadata(group, member));
-            if (subscription.isEmpty()) {
-                return Optional.empty();
-            }
-            subscriptions.put(member, subscription.get());
+            subscriptions.put(member, Subscriptions.read(metadata(group, member)).orElseThrow());
         }
         var owners = owners(group, subscriptions, topics);
         var members = HashTreePMap.<String, ConsumerGroupImage.Member>empty();
@@ -66,10 +94,10 @@ final class Migration {
                                     group.generation(),
                                     group.generation(),
                                     PartitionId.copyOf(owners.get(member)),
-                                    classic(member.sessionTimeoutMs(), member.protocols())));
+                                    classic(member.sessionTimeoutMs(), member.protocols()),
+                                    Map.of()));
         }
-        return Optional.of(
-                new ConsumerGroupImage(group.groupId(), group.generation(), nowMs, members));
+        return new ConsumerGroupImage(group.groupId(), group.generation(), nowMs, members);
     }
 
     static Classic classic(int sessionTimeoutMs, List<GroupEvent.Protocol> protocols) {

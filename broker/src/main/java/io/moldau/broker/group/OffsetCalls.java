@@ -46,19 +46,24 @@ final class OffsetCalls {
 
     /// Commits in a member's name.
     ///
-    /// @param groupMissing what a generation of a group that does not exist is called
+    /// @param supportsMemberEpochs see [GroupCoordinator#commit]
     CompletableFuture<Outcome> commit(
             CommitOffsets commit,
             String memberId,
             Optional<String> instanceId,
             int generation,
-            Errors groupMissing) {
+            boolean supportsMemberEpochs) {
         var slot = slots.get(commit.group());
-        var error =
-                generation >= 0 && !table.exists(slot)
-                        ? groupMissing
-                        : slot.group.admitCommit(
-                                commit, memberId, instanceId, generation, table.nowMs());
+        Errors error;
+        if (generation >= 0 && !table.exists(slot)) {
+            error = supportsMemberEpochs ? Errors.GROUP_ID_NOT_FOUND : Errors.ILLEGAL_GENERATION;
+        } else if (!supportsMemberEpochs
+                && slot.group instanceof ConsumerHost host
+                && host.group.offsetFencing().usesMemberEpochs(memberId)) {
+            error = Errors.UNSUPPORTED_VERSION;
+        } else {
+            error = slot.group.admitCommit(commit, memberId, instanceId, generation, table.nowMs());
+        }
         if (error != Errors.NONE) {
             slots.settle(slot);
             return refused(slot, error);
@@ -78,10 +83,10 @@ final class OffsetCalls {
         var error = Errors.NONE;
         if (!inNobodysName) {
             error =
-                    table.exists(slot)
-                            ? slot.group.admitCommit(
-                                    commit, memberId, instanceId, generation, table.nowMs())
-                            : Errors.ILLEGAL_GENERATION;
+                    generation >= 0 && !table.exists(slot)
+                            ? Errors.GROUP_ID_NOT_FOUND
+                            : slot.group.admitTransactionalCommit(
+                                    commit, memberId, instanceId, generation, table.nowMs());
         }
         if (error != Errors.NONE) {
             slots.settle(slot);
@@ -179,7 +184,7 @@ final class OffsetCalls {
 
     /// A commit that is not even sent.
     private CompletableFuture<Outcome> refused(GroupSlot slot, Errors error) {
-        return GroupAnswer.sendsAway(error)
+        return GroupAnswer.sendsAway(error) || error == Errors.GROUP_ID_NOT_FOUND
                 ? slots.whenHeld(slot, refusal(error))
                         .exceptionally(_ -> refusal(Errors.NOT_COORDINATOR))
                 : CompletableFuture.completedFuture(refusal(error));

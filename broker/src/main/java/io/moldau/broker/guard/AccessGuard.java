@@ -4,7 +4,9 @@ import io.moldau.broker.access.Authorizer;
 import io.moldau.broker.access.Denials;
 import io.moldau.broker.access.Resource;
 import io.moldau.broker.api.ReadableTopics;
+import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.group.TopicAuthorizer;
 import io.moldau.metadata.ClusterImage;
 import java.util.Collection;
 import java.util.List;
@@ -18,6 +20,7 @@ public final class AccessGuard implements Guard {
     private final Permissions permissions;
     private final Supplier<ClusterImage> image;
     private final RequestNeeds needs;
+    private final AclVersion aclVersion;
 
     /// @param createsTopics whether topics are created because they were asked for
     public AccessGuard(
@@ -27,6 +30,7 @@ public final class AccessGuard implements Guard {
             BooleanSupplier createsTopics) {
         this.permissions = new BuiltInPermissions(authorizer, denials);
         this.image = image;
+        this.aclVersion = new AclVersion(image);
         this.needs = new RequestNeeds(createsTopics);
     }
 
@@ -38,6 +42,11 @@ public final class AccessGuard implements Guard {
     private <Q extends ApiMessage, S extends ApiMessage> RequestHandler<Q, S> guarded(
             RequestHandler<Q, S> handler) {
         return new GuardedHandler<>(handler, needs.of(handler), permissions, image);
+    }
+
+    @Override
+    public TopicAuthorizer topicAuthorizer(RequestContext client) {
+        return new ClientTopicAuthorizer(client, () -> permissions, aclVersion::get, Runnable::run);
     }
 
     @Override

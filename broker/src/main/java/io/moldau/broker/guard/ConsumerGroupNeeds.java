@@ -34,6 +34,7 @@ final class ConsumerGroupNeeds {
     }
 
     private static boolean mayDescribe(Call<?, ?> call, List<String> topics) {
+        call.permissions().prepare(DESCRIBE, topics, Resource::topic, true);
         return topics.stream().allMatch(name -> call.may(DESCRIBE, Resource.topic(name)));
     }
 
@@ -47,24 +48,31 @@ final class ConsumerGroupNeeds {
                 (call, request, next) ->
                         next.apply(request)
                                 .thenApply(answer -> {
-                                    answer.groups().forEach(group -> hide(call, group));
-                                    return answer;
+                                    return answer.setGroups(
+                                            answer.groups().stream()
+                                                    .map(group -> visible(call, group))
+                                                    .toList());
                                 }),
                 OperationBits.ofConsumerGroups());
     }
 
-    /// Members tell which topics there are.
-    private static void hide(Call<?, ?> call, DescribedGroup group) {
-        boolean isOpen =
+    /// The assignments contain topic names, so a group is described only if all of them may be.
+    private static DescribedGroup visible(Call<?, ?> call, DescribedGroup group) {
+        var topics =
                 group.members().stream()
                         .flatMap(member ->
                                 List.of(member.assignment(), member.targetAssignment()).stream())
                         .flatMap(assignment -> assignment.topicPartitions().stream())
-                        .allMatch(topic -> call.might(DESCRIBE, Resource.topic(topic.topicName())));
-        if (!isOpen) {
-            group.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
-                    .setErrorMessage("The group reads topics that the client may not describe.")
-                    .setMembers(List.of());
-        }
+                        .map(topic -> topic.topicName())
+                        .distinct()
+                        .toList();
+        call.permissions().prepare(DESCRIBE, topics, Resource::topic, false);
+        return topics.stream().allMatch(topic -> call.might(DESCRIBE, Resource.topic(topic)))
+                ? group
+                : new DescribedGroup()
+                        .setGroupId(group.groupId())
+                        .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                        .setErrorMessage(
+                                "The group reads topics that the client may not describe.");
     }
 }

@@ -8,6 +8,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
 import io.moldau.broker.access.Resource;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
@@ -88,11 +89,7 @@ final class OffsetFetchNeeds {
             if (all) {
                 group.topics().removeIf(topic -> !isShown(call, topic));
             } else {
-                group.topics().stream()
-                        .filter(topic -> isDenied(call, topic))
-                        .map(OffsetFetchResponseTopics::partitions)
-                        .flatMap(List::stream)
-                        .forEach(OffsetFetchNeeds::deny);
+                group.topics().forEach(topic -> authorize(call, topic));
             }
         }
         return shown;
@@ -103,9 +100,14 @@ final class OffsetFetchNeeds {
         return resource != null && call.might(DESCRIBE, resource);
     }
 
-    private static boolean isDenied(Call<?, ?> call, OffsetFetchResponseTopics topic) {
-        var resource = call.topic(topic.name(), topic.topicId());
-        return resource != null && !call.may(DESCRIBE, resource);
+    /// The handler reads a newer image, in which an id that is unknown here may be a topic.
+    private static void authorize(Call<?, ?> call, OffsetFetchResponseTopics topic) {
+        var resource =
+                Objects.requireNonNullElse(
+                        call.topic(topic.name(), topic.topicId()), Resource.NAMELESS_TOPIC);
+        if (!call.may(DESCRIBE, resource)) {
+            topic.partitions().forEach(partition -> deny(partition, resource.error()));
+        }
     }
 
     private static void deny(OffsetFetchResponsePartition partition) {
@@ -116,11 +118,11 @@ final class OffsetFetchNeeds {
                 .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }
 
-    private static void deny(OffsetFetchResponsePartitions partition) {
+    private static void deny(OffsetFetchResponsePartitions partition, Errors error) {
         partition
                 .setCommittedOffset(NO_OFFSET)
                 .setCommittedLeaderEpoch(-1)
                 .setMetadata("")
-                .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+                .setErrorCode(error.code());
     }
 }

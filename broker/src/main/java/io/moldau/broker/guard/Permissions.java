@@ -30,6 +30,11 @@ interface Permissions {
             Function<I, @Nullable Resource> resource,
             boolean isRequested) {}
 
+    /// Whether a denial may be due to a failure of the plug-in instead of its decision.
+    default boolean hasFailed() {
+        return false;
+    }
+
     static Question question(RequestContext client, AclOperation operation, Resource resource) {
         // Not toString(), which a principal builder's subclass may override.
         var principal = client.principal();

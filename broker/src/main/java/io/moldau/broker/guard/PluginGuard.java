@@ -7,6 +7,8 @@ import io.moldau.broker.api.AclStore;
 import io.moldau.broker.api.ReadableTopics;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.group.TopicAuthorizer;
+import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,6 +40,15 @@ public final class PluginGuard implements Guard {
     /// request in progress, so the number of connections bounds these threads.
     static final Executor CHECKS = Thread::startVirtualThread;
 
+    /// The broker does not see when a plug-in's data changes, so the topics of a regex subscription
+    /// are authorized again after this time. It is the smallest value of Kafka's
+    /// `group.consumer.regex.refresh.interval.ms`.
+    private static final long REGEX_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /// Counts the CreateAcls and DeleteAcls requests that completed on this node.
+    private final AtomicLong aclChanges = new AtomicLong();
+
+    private final Clock clock;
     private final PluginAuthorizer authorizer;
     private final Map<String, SecurityProtocol> protocols;
     private final Denials denials;
@@ -49,7 +62,9 @@ public final class PluginGuard implements Guard {
             Map<String, SecurityProtocol> protocols,
             Denials denials,
             Supplier<ClusterImage> image,
-            BooleanSupplier createsTopics) {
+            BooleanSupplier createsTopics,
+            Clock clock) {
+        this.clock = clock;
         this.authorizer = authorizer;
         this.protocols = protocols;
         this.denials = denials;
@@ -91,6 +106,16 @@ public final class PluginGuard implements Guard {
                 new ClientInformation(
                         connection.clientSoftwareName(), connection.clientSoftwareVersion()),
                 false);
+    }
+
+    @Override
+    public TopicAuthorizer topicAuthorizer(RequestContext client) {
+        return new ClientTopicAuthorizer(
+                client, () -> permissions(client), this::aclVersion, CHECKS);
+    }
+
+    private long aclVersion() {
+        return aclChanges.get() + clock.monotonicNanos() / REGEX_REFRESH_NANOS;
     }
 
     @Override
@@ -137,13 +162,17 @@ public final class PluginGuard implements Guard {
             @Override
             public CompletableFuture<List<AclCreateResult>> create(
                     RequestContext client, List<AclBinding> acls) {
-                return authorizer.createAcls(contextOf(client), acls);
+                return authorizer
+                        .createAcls(contextOf(client), acls)
+                        .whenComplete((_, _) -> aclChanges.incrementAndGet());
             }
 
             @Override
             public CompletableFuture<List<AclDeleteResult>> delete(
                     RequestContext client, List<AclBindingFilter> filters) {
-                return authorizer.deleteAcls(contextOf(client), filters);
+                return authorizer
+                        .deleteAcls(contextOf(client), filters)
+                        .whenComplete((_, _) -> aclChanges.incrementAndGet());
             }
         };
     }

@@ -85,6 +85,11 @@ final class PluginPermissions implements Permissions {
                 isRequested);
     }
 
+    @Override
+    public boolean hasFailed() {
+        return failure != null;
+    }
+
     private Verdict verdict(Key key, boolean isRequested) {
         if (!verdicts.containsKey(key)) {
             decide(List.of(key), isRequested);

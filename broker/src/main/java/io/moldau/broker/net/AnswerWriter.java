@@ -1,6 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.api.RecordPayload;
+import io.moldau.broker.api.VersionedErrors;
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.env.RareLog;
 import io.netty.channel.ChannelHandlerContext;
@@ -49,6 +50,7 @@ final class AnswerWriter {
         }
         long bytes = 0;
         try {
+            VersionedErrors.replaceIn(answer, exchange.answerVersion);
             for (var part :
                     ResponseEncoder.encode(
                             ctx.alloc(), exchange.context, exchange.answerVersion, answer)) {

@@ -197,13 +197,9 @@ class TransactionHandlersTest {
         var handler =
                 new TxnOffsetCommitHandler(
                         groups, rig.store, rig.transactions, () -> 100, Clock.system());
-        return error(
-                call(handler, version, request)
-                        .topics()
-                        .getFirst()
-                        .partitions()
-                        .getFirst()
-                        .errorCode());
+        var response = call(handler, version, request);
+        VersionedErrors.replaceIn(response, (short) version);
+        return error(response.topics().getFirst().partitions().getFirst().errorCode());
     }
 
     private OffsetFetchResponsePartitions committed(boolean stable) {

@@ -7,6 +7,7 @@ import io.moldau.broker.group.GroupAnswer.JoinedMember;
 import io.moldau.broker.group.GroupEvent.Leaver;
 import io.moldau.broker.group.GroupRig.Ticket;
 import io.moldau.broker.group.story.Cause;
+import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -1041,6 +1042,21 @@ class ClassicGroupTest {
 
             // when
             var error = a.commits();
+
+            // then
+            assertThat(error).isEqualTo(Errors.NONE);
+        }
+
+        @Test
+        void inATransactionDoesNotWaitForTheAssignment() {
+            // given
+            var a = rig.client("a").joins();
+            var commit = new CommitOffsets(rig.group.groupId(), rig.nowMs, -1, List.of(), -1);
+
+            // when
+            var error =
+                    rig.group.admitTransactionalCommit(
+                            commit, a.memberId, Optional.empty(), a.generation(), rig.nowMs);
 
             // then
             assertThat(error).isEqualTo(Errors.NONE);

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,7 +50,7 @@ class ExpiringOffsetsTest {
         groups.start();
         calls = new GroupCalls(groups, clock, store.withTopic("t", 3));
         var commit = new CommitOffsets("orders", clock.wallMs(), -1, calls.topics(42, -1), -1);
-        done(groups.commit(commit, "", Optional.empty(), -1, Errors.NONE));
+        done(groups.commit(commit, "", Optional.empty(), -1, true));
     }
 
     @AfterEach

@@ -23,7 +23,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.Errors;
 
 /// What a member of a group that reads topic `t` asks a coordinator.
 ///
@@ -100,7 +99,7 @@ record GroupCalls(GroupCoordinator groups, Clock clock, Uuid topicId) {
                 memberId,
                 Optional.empty(),
                 generation,
-                Errors.GROUP_ID_NOT_FOUND);
+                true);
     }
 
     List<TopicCommits> topics(long offset, int leaderEpoch) {

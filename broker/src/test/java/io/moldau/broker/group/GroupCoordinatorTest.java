@@ -468,7 +468,7 @@ class GroupCoordinatorTest {
         // given
         var wish =
                 new CommitOffsets("simple", clock.wallMs(), clock.wallMs() + 1_000, topics(42), -1);
-        done(groups.commit(wish, "", Optional.empty(), -1, Errors.NONE));
+        done(groups.commit(wish, "", Optional.empty(), -1, true));
 
         // when
         expire(2_000);
@@ -507,7 +507,7 @@ class GroupCoordinatorTest {
                         joined.memberId(),
                         Optional.empty(),
                         joined.generation(),
-                        Errors.NONE));
+                        true));
 
         // when
         expire(WEEK_MS + 60_000);

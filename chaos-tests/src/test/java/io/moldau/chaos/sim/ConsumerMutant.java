@@ -14,6 +14,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -219,7 +220,8 @@ enum ConsumerMutant implements Rules {
                     member.epoch(),
                     member.previousEpoch(),
                     Set.of(),
-                    member.classic());
+                    member.classic(),
+                    Map.of());
         }
     }
 

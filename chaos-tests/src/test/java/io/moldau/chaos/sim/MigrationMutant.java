@@ -10,6 +10,7 @@ import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
@@ -95,7 +96,8 @@ enum MigrationMutant implements Rules {
                     member.epoch(),
                     member.previousEpoch(),
                     Set.of(),
-                    member.classic());
+                    member.classic(),
+                    Map.of());
         }
     }
 }

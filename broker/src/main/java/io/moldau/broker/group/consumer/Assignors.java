@@ -14,7 +14,8 @@ public record Assignors(List<String> names) {
 
     public static final Assignors ALL = new Assignors(List.of("uniform", "range"));
 
-    /// @param set names, or Kafka's classes of those names; others cannot be had here
+    /// @param set names of built-in assignors, or Kafka's class names for them
+    /// @throws IllegalArgumentException for any other name
     public static Assignors of(List<String> set) {
         var known =
                 set.stream()
@@ -26,9 +27,11 @@ public record Assignors(List<String> names) {
                                             "range";
                                     default -> name.strip();
                                 })
-                        .filter(KNOWN::containsKey)
                         .distinct()
                         .toList();
+        if (!KNOWN.keySet().containsAll(known)) {
+            throw new IllegalArgumentException("unknown assignor in " + set);
+        }
         return known.isEmpty() ? ALL : new Assignors(known);
     }
 

@@ -9,12 +9,12 @@ import io.moldau.broker.group.story.Moves;
 import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.PartitionId;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.Uuid;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// One group of KIP-848: members report, and are told what they may read.
 ///
@@ -26,19 +26,24 @@ import org.apache.kafka.common.protocol.Errors;
 /// Pure: a report and the time go in, the answer comes out. What has to be saved before the answer
 /// is given, see [#isSaved(String)], is there to be taken by [#beginSave(int)].
 public final class ConsumerGroup {
+    /// The epoch of a group before its first member; the first assignment is in the next epoch.
+    private static final int INITIAL_EPOCH = 1;
+
     private final String groupId;
     private final ConsumerMembers members = new ConsumerMembers();
     private final Target target;
     private final Sessions sessions;
     private final Handover handover;
     private final ClassicMembers classics;
+    private final RegexSubscriptions regexes = new RegexSubscriptions(members);
+    private final OffsetFencing offsetFencing = new OffsetFencing(members);
     private final Diary diary = new Diary();
     private ConsumerGroupSettings settings = ConsumerGroupSettings.defaults();
     private long stateSinceMs;
 
     private ConsumerGroup(String groupId, int epoch, long stateSinceMs) {
         this.groupId = groupId;
-        this.target = new Target(members, epoch);
+        this.target = new Target(members, Math.max(INITIAL_EPOCH, epoch));
         this.sessions = new Sessions(members);
         this.handover = new Handover(members, target, sessions);
         this.classics = new ClassicMembers(members, sessions, handover);
@@ -73,6 +78,7 @@ public final class ConsumerGroup {
                 .map(ConsumerMember::restored)
                 .forEach(member -> {
                     group.members.add(member);
+                    group.target.restore(member);
                     group.sessions.renew(member, settings, nowMs);
                 });
         return group;
@@ -80,18 +86,56 @@ public final class ConsumerGroup {
 
     // ---- members ----
 
-    /// Takes a report. Its form has been looked at before.
-    public Answer heartbeat(
-            Heartbeat beat, Topics topics, ConsumerGroupSettings current, long nowMs) {
-        settings = current;
-        return switch (beat.memberEpoch()) {
-            case Heartbeat.LEAVING, Heartbeat.AWAY -> onLeave(beat, nowMs);
-            case Heartbeat.JOINING -> onJoin(beat, topics, nowMs);
-            default -> onReport(beat, topics, nowMs);
-        };
+    /// The regular expression that the member has once `beat` is processed.
+    public Optional<String> regexOf(Heartbeat beat) {
+        var holder = members.ofInstance(beat.instanceId());
+        var member = holder == null ? members.get(beat.memberId()) : holder;
+        return beat.regexOr(member == null ? Optional.empty() : member.subscription.regex());
     }
 
-    private Answer onJoin(Heartbeat beat, Topics topics, long nowMs) {
+    /// Whether the member's last resolution was for an equal query.
+    public boolean hasResolved(String memberId, RegexQuery query) {
+        var member = members.get(memberId);
+        return member != null
+                && member.resolvedRegex != null
+                && member.resolvedRegex.query().equals(query);
+    }
+
+    /// Processes a heartbeat whose fields have been validated.
+    ///
+    /// @param resolved the topics of the regular expression; null to keep the last result
+    public Answer heartbeat(
+            Heartbeat beat,
+            @Nullable ResolvedRegex resolved,
+            Topics topics,
+            ConsumerGroupSettings current,
+            long nowMs) {
+        settings = current;
+        return inOneEpoch(
+                topics,
+                () ->
+                        switch (beat.memberEpoch()) {
+                            case Heartbeat.LEAVING, Heartbeat.AWAY -> onLeave(beat, nowMs);
+                            case Heartbeat.JOINING -> onJoin(beat, resolved, topics, nowMs);
+                            default -> onReport(beat, resolved, topics, nowMs);
+                        });
+    }
+
+    /// Runs one request. Its changes, and those of the topics, increment the group epoch once.
+    public <T> T inOneEpoch(Topics topics, Supplier<T> request) {
+        try {
+            if (!target.hasSeenTopics()) {
+                regexes.estimate(topics);
+            }
+            target.see(topics).ifPresent(this::outdate);
+            return request.get();
+        } finally {
+            target.endRequest();
+        }
+    }
+
+    private Answer onJoin(
+            Heartbeat beat, @Nullable ResolvedRegex resolved, Topics topics, long nowMs) {
         var refusal = refusal(beat);
         if (refusal.isPresent()) {
             return refusal.get();
@@ -108,10 +152,13 @@ public final class ConsumerGroup {
                 stateSinceMs = nowMs;
             }
             known = new ConsumerMember(beat.memberId(), beat.instanceId());
-            known.learn(beat);
             members.add(known);
-            outdate(known.cause(Kind.JOINED, "joined"));
-        } else if (!known.id.equals(beat.memberId())) {
+            if (updateMember(known, beat, resolved, topics)) {
+                outdate(known.cause(Kind.JOINED, "joined"));
+            }
+            return reconcile(known, beat, nowMs);
+        }
+        if (!known.id.equals(beat.memberId())) {
             // One of the classic protocol takes the other's place, and never says that it is away.
             if (!known.isAway() && !known.isClassic() && beat.classic().isEmpty()) {
                 return Answer.refused(
@@ -121,7 +168,7 @@ public final class ConsumerGroup {
             }
             known = replace(known, beat.memberId());
         }
-        return go(known, beat, topics, nowMs);
+        return go(known, beat, resolved, topics, nowMs);
     }
 
     private ConsumerMember replace(ConsumerMember old, String heirId) {
@@ -133,7 +180,8 @@ public final class ConsumerGroup {
         return heir;
     }
 
-    private Answer onReport(Heartbeat beat, Topics topics, long nowMs) {
+    private Answer onReport(
+            Heartbeat beat, @Nullable ResolvedRegex resolved, Topics topics, long nowMs) {
         var error = members.refusal(beat.memberId(), beat.instanceId());
         if (error != Errors.NONE) {
             return Answer.refused(error, "There is no such member; it is to join again.");
@@ -149,7 +197,7 @@ public final class ConsumerGroup {
                     "The member is in epoch %s, not in %s; it is to join again."
                             .formatted(member.epoch, beat.memberEpoch()));
         }
-        return refusal(beat).orElseGet(() -> go(member, beat, topics, nowMs));
+        return refusal(beat).orElseGet(() -> go(member, beat, resolved, topics, nowMs));
     }
 
     private Optional<Answer> refusal(Heartbeat beat) {
@@ -174,17 +222,59 @@ public final class ConsumerGroup {
         }
     }
 
-    private Answer go(ConsumerMember member, Heartbeat beat, Topics topics, long nowMs) {
-        boolean isBehind = beat.memberEpoch() != member.epoch || member.isToldByOthers;
-        member.isToldByOthers = false;
-        sessions.renew(member, settings, nowMs);
-        if (member.wantsOther(beat)) {
-            outdate(member.cause(Kind.SUBSCRIPTION, "wants other topics"));
+    private Answer go(
+            ConsumerMember member,
+            Heartbeat beat,
+            @Nullable ResolvedRegex resolved,
+            Topics topics,
+            long nowMs) {
+        var before = member.subscription;
+        var assignorBefore = member.assignor;
+        if (updateMember(member, beat, resolved, topics)) {
+            boolean isRequested =
+                    !before.topics().equals(member.subscription.topics())
+                            || !before.regex().equals(member.subscription.regex())
+                            || !assignorBefore.equals(member.assignor);
+            outdate(
+                    isRequested
+                            ? member.cause(Kind.SUBSCRIPTION, "wants other topics")
+                            : Cause.of(
+                                    Kind.TOPICS,
+                                    "a regular expression resolves to other topics, after a change of topics or ACLs"));
         }
+        return reconcile(member, beat, nowMs);
+    }
+
+    /// Applies the member's own fields.
+    ///
+    /// @return whether a new target assignment is needed
+    private boolean updateMember(
+            ConsumerMember member,
+            Heartbeat beat,
+            @Nullable ResolvedRegex resolved,
+            Topics topics) {
+        var before = member.subscription;
+        boolean mayChangeAssignor =
+                beat.classic().isPresent()
+                        ? member.assignor.isPresent()
+                        : beat.assignor().isPresent() && !beat.assignor().equals(member.assignor);
+        var assignorBefore = mayChangeAssignor ? assignorName() : null;
         if (member.learn(beat)) {
             members.changed(member);
         }
-        assign(topics, nowMs);
+        regexes.update(member, resolved, topics);
+        if (resolved != null || !before.equals(member.subscription)) {
+            target.onSubscriptionChanged();
+        }
+        return !before.hasSameTopicsAs(member.subscription)
+                || (mayChangeAssignor && !assignorName().equals(assignorBefore));
+    }
+
+    private Answer reconcile(ConsumerMember member, Heartbeat beat, long nowMs) {
+        boolean isBehind = beat.memberEpoch() != member.epoch || member.isToldByOthers;
+        member.isToldByOthers = false;
+        sessions.renew(member, settings, nowMs);
+        assign(nowMs);
         int heardEpoch = member.isClassic() ? member.epoch : beat.memberEpoch();
         boolean moved = handover.advance(member, beat.owned(), heardEpoch, nowMs);
         if (member.isClassic()) {
@@ -203,8 +293,7 @@ public final class ConsumerGroup {
     }
 
     /// Works out who is to have what, where that is due.
-    private void assign(Topics topics, long nowMs) {
-        target.see(topics).ifPresent(diary::note);
+    private void assign(long nowMs) {
         if (!target.isOutdated()) {
             return; // To ask all members for their assignor would be most of a report's work.
         }
@@ -223,6 +312,10 @@ public final class ConsumerGroup {
             // Its session goes on: so long its partitions are kept for it.
             member.epoch = Heartbeat.AWAY;
             member.previousEpoch = 0;
+            members.release(member, member.leaving);
+            member.leaving = Set.of();
+            sessions.onFollowed(member);
+            member.assignmentEpochs.replaceAll((_, _) -> 0);
             members.changed(member);
         } else {
             remove(member, member.cause(Kind.LEFT, "left"), nowMs);
@@ -232,8 +325,10 @@ public final class ConsumerGroup {
 
     private void remove(ConsumerMember member, Cause why, long nowMs) {
         members.remove(member);
+        target.onSubscriptionChanged();
         outdate(why);
         if (members.size() == 0) {
+            target.onEmpty();
             stateSinceMs = nowMs;
             diary.close(nowMs, target.groupEpoch(), 0, Moves.NONE);
         }
@@ -246,8 +341,10 @@ public final class ConsumerGroup {
 
     /// Puts those out who are silent, or who keep what is another's.
     public void expire(long nowMs) {
-        sessions.takeExpired(nowMs)
-                .forEach(member -> remove(member, whyExpired(member, nowMs), nowMs));
+        for (var member : sessions.takeExpired(nowMs)) {
+            remove(member, whyExpired(member, nowMs), nowMs);
+            target.endRequest();
+        }
     }
 
     private Cause whyExpired(ConsumerMember member, long nowMs) {
@@ -269,8 +366,12 @@ public final class ConsumerGroup {
     public Errors classicHeartbeat(
             GenerationMember who, Topics topics, ConsumerGroupSettings current, long nowMs) {
         settings = current;
-        assign(topics, nowMs);
-        return classics.heartbeat(who, settings, nowMs);
+        return inOneEpoch(
+                topics,
+                () -> {
+                    assign(nowMs);
+                    return classics.heartbeat(who, settings, nowMs);
+                });
     }
 
     /// A member of the classic protocol wants to know what it may read, see [#assigned(String)].
@@ -289,7 +390,7 @@ public final class ConsumerGroup {
     }
 
     /// Takes a member out that leaves by LeaveGroup, or that an operator has leave: whatever
-    /// protocol it speaks.
+    /// protocol it speaks. Must be called within [#inOneEpoch].
     ///
     /// @param memberId may be empty for a static member
     /// @param why completes a sentence that begins with the member
@@ -318,36 +419,12 @@ public final class ConsumerGroup {
 
     // ---- offsets ----
 
-    /// Decides whether a member may commit offsets of these partitions, or nobody in particular.
-    ///
-    /// @param memberEpoch below 0 for a client that assigns partitions to itself
-    public Errors admitCommit(
-            String memberId,
-            Optional<String> instanceId,
-            int memberEpoch,
-            Collection<PartitionId> partitions) {
-        if (memberEpoch < 0 && members.size() == 0) {
-            return Errors.NONE;
-        }
-        var error = members.refusal(memberId, instanceId);
-        if (error != Errors.NONE) {
-            return error;
-        }
-        var member = members.get(memberId);
-        // A commit may have set out before the news of the next epoch came. What the member had
-        // before and has still, nobody else has had in between.
-        boolean isCurrent =
-                memberEpoch == member.epoch
-                        || (memberEpoch == member.previousEpoch
-                                && member.partitions.containsAll(partitions));
-        if (isCurrent) {
-            return Errors.NONE;
-        }
-        return member.isClassic() ? Errors.ILLEGAL_GENERATION : Errors.STALE_MEMBER_EPOCH;
+    public OffsetFencing offsetFencing() {
+        return offsetFencing;
     }
 
-    /// What the members read together; empty while that is not known.
-    public Optional<Set<Uuid>> subscribed() {
+    /// The names of the topics that the members subscribe to; empty while they are not known.
+    public Optional<Set<String>> subscribed() {
         return target.subscribed();
     }
 
@@ -403,10 +480,7 @@ public final class ConsumerGroup {
         if (target.isOutdated()) {
             return "Assigning";
         }
-        boolean isStable =
-                members.all().stream()
-                        .allMatch(member -> member.isAway() || handover.isThere(member));
-        return isStable ? "Stable" : "Reconciling";
+        return members.all().stream().allMatch(handover::isThere) ? "Stable" : "Reconciling";
     }
 
     public ConsumerGroupView view() {
@@ -418,8 +492,7 @@ public final class ConsumerGroup {
                 assignorName(),
                 members.all().stream()
                         .map(member ->
-                                new ConsumerGroupView.Member(
-                                        member.saved(), member.assigned(), target.of(member)))
+                                new ConsumerGroupView.Member(member.saved(), target.of(member)))
                         .toList());
     }
 

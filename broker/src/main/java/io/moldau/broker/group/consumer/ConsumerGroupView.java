@@ -17,8 +17,7 @@ public record ConsumerGroupView(
         String assignorName,
         List<Member> members) {
 
-    /// @param assigned what it may read now
-    /// @param target what it is to have in the end
-    public record Member(
-            ConsumerGroupImage.Member known, Set<PartitionId> assigned, Set<PartitionId> target) {}
+    /// @param known its partitions include those pending revocation
+    /// @param target its target assignment
+    public record Member(ConsumerGroupImage.Member known, Set<PartitionId> target) {}
 }

@@ -6,11 +6,14 @@ import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.ConsumerGroupImage.Classic;
 import io.moldau.metadata.PartitionId;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// One member as its group knows it. Changed by [ConsumerMembers] and the rules around it only.
 final class ConsumerMember {
@@ -23,7 +26,10 @@ final class ConsumerMember {
     String clientId = "";
     String clientHost = "";
     int rebalanceTimeoutMs;
-    Subscription subscription = new Subscription(Set.of(), Optional.empty());
+    Subscription subscription = Subscription.NONE;
+
+    /// The last resolution of its regular expression with its own principal, on this coordinator.
+    @Nullable ResolvedRegex resolvedRegex;
 
     /// What it says of itself if it speaks the classic protocol; its epochs are generations then.
     Optional<Classic> classic = Optional.empty();
@@ -35,8 +41,11 @@ final class ConsumerMember {
     /// still.
     int previousEpoch;
 
-    /// All that nobody else may have.
-    final Set<PartitionId> partitions = new HashSet<>();
+    /// The member epoch in which each of [#partitions] was assigned (KIP-1251).
+    final Map<PartitionId, Integer> assignmentEpochs = new HashMap<>();
+
+    /// The partitions that it owns, including those pending revocation.
+    final Set<PartitionId> partitions = assignmentEpochs.keySet();
 
     /// Those of them that it is asked to let go of.
     Set<PartitionId> leaving = Set.of();
@@ -65,10 +74,18 @@ final class ConsumerMember {
         member.rebalanceTimeoutMs = saved.rebalanceTimeoutMs();
         member.subscription =
                 new Subscription(
-                        Set.copyOf(saved.topics()), Optional.ofNullable(saved.topicRegex()));
+                        Set.copyOf(saved.topics()),
+                        Optional.ofNullable(saved.topicRegex()),
+                        Set.of());
         member.epoch = saved.epoch();
         member.previousEpoch = saved.previousEpoch();
-        member.partitions.addAll(saved.partitions());
+        // Older nodes save no assignment epochs; they accept commits from the previous epoch.
+        int fallback =
+                saved.previousEpoch() > 0 ? saved.previousEpoch() : Math.max(0, saved.epoch());
+        for (var partition : saved.partitions()) {
+            member.assignmentEpochs.put(
+                    partition, saved.assignmentEpochs().getOrDefault(partition, fallback));
+        }
         member.classic = Optional.ofNullable(saved.classic());
         member.isToldByOthers = true;
         return member;
@@ -88,30 +105,37 @@ final class ConsumerMember {
                 epoch,
                 previousEpoch,
                 PartitionId.copyOf(partitions),
-                classic.orElse(null));
+                classic.orElse(null),
+                Collections.unmodifiableMap(new HashMap<>(assignmentEpochs)));
     }
 
     /// Takes the place of `old`, which was this static member before it restarted.
     void inherit(ConsumerMember old) {
-        partitions.addAll(old.partitions);
+        assignmentEpochs.putAll(old.assignmentEpochs);
         rebalanceTimeoutMs = old.rebalanceTimeoutMs;
         subscription = old.subscription;
         assignor = old.assignor;
         rackId = old.rackId;
     }
 
+    /// Whether the member has owned the partition without interruption since `memberEpoch`.
+    boolean ownsSince(PartitionId partition, int memberEpoch) {
+        var assignmentEpoch = assignmentEpochs.get(partition);
+        return assignmentEpoch != null && assignmentEpoch <= memberEpoch;
+    }
+
     /// Whether the report says that it wants something else than before.
-    boolean wantsOther(Heartbeat beat) {
+    private boolean wantsOther(Heartbeat beat) {
         return !wanted(beat).equals(subscription)
                 || (beat.assignor().isPresent() && !beat.assignor().equals(assignor));
     }
 
     private Subscription wanted(Heartbeat beat) {
+        var regex = beat.regexOr(subscription.regex());
         return new Subscription(
                 beat.topics().map(Set::copyOf).orElse(subscription.topics()),
-                beat.topicRegex()
-                        .map(regex -> Optional.of(regex).filter(text -> !text.isEmpty()))
-                        .orElse(subscription.regex()));
+                regex,
+                regex.equals(subscription.regex()) ? subscription.regexTopics() : Set.of());
     }
 
     /// Takes over what the report says of the member itself.

@@ -53,12 +53,12 @@ final class ConsumerMembers {
     }
 
     /// @return whether nobody else had it
-    boolean take(ConsumerMember member, PartitionId partition) {
+    boolean take(ConsumerMember member, PartitionId partition, int assignmentEpoch) {
         if (owners.containsKey(partition)) {
             return false;
         }
         own(partition, member);
-        member.partitions.add(partition);
+        member.assignmentEpochs.put(partition, assignmentEpoch);
         unsaved.add(member.id);
         return true;
     }

@@ -26,26 +26,39 @@ final class Handover {
     /// @return whether it may read something else than before
     boolean advance(
             ConsumerMember member, Optional<Set<PartitionId>> owned, int heardEpoch, long nowMs) {
-        if (member.epoch == target.epoch() && !member.waits) {
+        if (member.epoch == target.epoch()
+                && !member.waits
+                && member.leaving.isEmpty()
+                && !target.isOutdated()) {
             return false;
         }
         var before = member.assigned();
-        var share = target.of(member);
+        if (!member.leaving.isEmpty()) {
+            if (!hasRevoked(owned, member.leaving)) {
+                // A pending revocation completes before the member follows a newer target.
+                revokeUnsubscribed(member);
+                return !member.assigned().equals(before);
+            }
+            members.release(member, member.leaving);
+            member.leaving = Set.of();
+            sessions.onFollowed(member);
+        }
+        var share = target.assignable(member);
         var surplus = new HashSet<>(member.partitions);
         surplus.removeAll(share);
         if (!surplus.isEmpty()) {
-            if (owned.isEmpty() || !Collections.disjoint(owned.get(), surplus)) {
+            if (!hasRevoked(owned, surplus)) {
                 member.leaving = surplus;
                 sessions.awaitRelease(member, nowMs);
                 return !member.assigned().equals(before);
             }
             members.release(member, surplus);
         }
-        member.leaving = Set.of();
         sessions.onFollowed(member);
         member.waits = false;
         for (var partition : share) {
-            if (!member.partitions.contains(partition) && !members.take(member, partition)) {
+            if (!member.partitions.contains(partition)
+                    && !members.take(member, partition, target.epoch())) {
                 member.waits = true;
             }
         }
@@ -58,11 +71,25 @@ final class Handover {
         return !member.assigned().equals(before);
     }
 
+    private static boolean hasRevoked(
+            Optional<Set<PartitionId>> owned, Set<PartitionId> partitions) {
+        return owned.isPresent() && Collections.disjoint(owned.get(), partitions);
+    }
+
+    private void revokeUnsubscribed(ConsumerMember member) {
+        var subscribedIds = target.topicIdsOf(member);
+        var leaving = new HashSet<>(member.leaving);
+        member.partitions.stream()
+                .filter(partition -> !subscribedIds.contains(partition.topicId()))
+                .forEach(leaving::add);
+        member.leaving = leaving;
+    }
+
     /// Whether a member that learns by joining what it may read would learn something new: it is to
     /// let go of something, or can have all that it lacks. To join for less would stop it for
     /// nothing, so whose share stays the same stays in its epoch.
     boolean isToRejoin(ConsumerMember member) {
-        var share = target.of(member);
+        var share = target.assignable(member);
         return !member.leaving.isEmpty()
                 || !share.containsAll(member.partitions)
                 || (member.partitions.size() < share.size()
@@ -76,6 +103,6 @@ final class Handover {
     boolean isThere(ConsumerMember member) {
         return member.isClassic()
                 ? member.leaving.isEmpty() && member.partitions.equals(target.of(member))
-                : member.epoch == target.epoch() && !member.waits;
+                : member.epoch == target.epoch() && !member.waits && member.leaving.isEmpty();
     }
 }

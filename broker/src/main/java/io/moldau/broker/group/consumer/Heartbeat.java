@@ -59,6 +59,11 @@ public record Heartbeat(
                 Optional.empty());
     }
 
+    /// The member's regular expression after this heartbeat. An empty string removes it.
+    public Optional<String> regexOr(Optional<String> current) {
+        return topicRegex.isPresent() ? topicRegex.filter(regex -> !regex.isEmpty()) : current;
+    }
+
     /// Whether it says everything, as after a change of the coordinator. It is told everything
     /// then.
     boolean isWhole() {

@@ -3,6 +3,19 @@ package io.moldau.broker.group.consumer;
 import java.util.Optional;
 import java.util.Set;
 
-/// What a member wants to read: topics by name, and all whose whole name a regular expression
-/// matches (RE2).
-record Subscription(Set<String> topics, Optional<String> regex) {}
+/// The topics that a member subscribes to.
+///
+/// @param topics subscribed by name
+/// @param regex an RE2 expression that must match the whole topic name
+/// @param regexTopics the topics that `regex` resolves to for this member; not saved
+record Subscription(Set<String> topics, Optional<String> regex, Set<String> regexTopics) {
+    static final Subscription NONE = new Subscription(Set.of(), Optional.empty(), Set.of());
+
+    Subscription withRegexTopics(Set<String> resolved) {
+        return new Subscription(topics, regex, resolved);
+    }
+
+    boolean hasSameTopicsAs(Subscription other) {
+        return topics.equals(other.topics) && regexTopics.equals(other.regexTopics);
+    }
+}

@@ -6,11 +6,13 @@ import io.moldau.broker.group.story.Cause.Kind;
 import io.moldau.broker.group.story.Moves;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -23,66 +25,114 @@ final class Target {
     private final Map<Subscription, Map<Uuid, Integer>> found = new HashMap<>();
     private Map<String, Set<PartitionId>> shares = new HashMap<>();
     private @Nullable Topics topics;
+    private @Nullable Set<String> subscribed;
     private int epoch;
+    private int groupEpoch;
     private long assignedAtMs = LONG_AGO;
 
-    /// Something has changed since.
-    private boolean isOutdated;
+    /// Whether the current request has already incremented the group epoch.
+    private boolean isBumped;
 
     Target(ConsumerMembers members, int epoch) {
         this.members = members;
         this.epoch = epoch;
+        this.groupEpoch = epoch;
     }
 
-    /// The epoch of what is known, which members come to.
+    /// The assignment epoch, which members converge to.
     int epoch() {
         return epoch;
     }
 
-    /// The epoch that the group is in; ahead of [#epoch()] until the shares are worked out.
+    /// Ahead of [#epoch()] until the target assignment is computed.
     int groupEpoch() {
-        return isOutdated ? epoch + 1 : epoch;
+        return groupEpoch;
     }
 
     boolean isOutdated() {
-        return isOutdated;
+        return groupEpoch > epoch;
     }
 
+    /// Increments the group epoch, at most once until [#endRequest()].
     void outdate() {
-        isOutdated = true;
+        if (!isBumped) {
+            groupEpoch++;
+            isBumped = true;
+        }
+    }
+
+    void endRequest() {
+        isBumped = false;
+    }
+
+    /// Must be called when a member joins, leaves or changes its subscription.
+    void onSubscriptionChanged() {
+        found.clear();
+        subscribed = null;
+    }
+
+    /// An empty group has nothing to assign, and its next member does not wait for the interval.
+    void onEmpty() {
+        shares = new HashMap<>();
+        epoch = groupEpoch;
+        assignedAtMs = LONG_AGO;
+    }
+
+    /// The target assignment is not saved, so a restored member starts with what it owns.
+    void restore(ConsumerMember member) {
+        shares.put(member.id, PartitionId.copyOf(member.partitions));
     }
 
     Set<PartitionId> of(ConsumerMember member) {
         return shares.getOrDefault(member.id, Set.of());
     }
 
-    /// Looks whether other topics are there than before.
+    /// The member's target without the topics that it no longer subscribes to, or may no longer
+    /// describe. These remain in the target until the next assignment.
+    Set<PartitionId> assignable(ConsumerMember member) {
+        if (!isOutdated() || topics == null) {
+            return of(member);
+        }
+        var subscribedIds = topicIdsOf(member);
+        return of(member).stream()
+                .filter(partition -> subscribedIds.contains(partition.topicId()))
+                .collect(Collectors.toSet());
+    }
+
+    Set<Uuid> topicIdsOf(ConsumerMember member) {
+        return find(member).keySet();
+    }
+
+    boolean hasSeenTopics() {
+        return topics != null;
+    }
+
+    /// Switches to the current topics.
     ///
-    /// @return why the shares are outdated now, if they were not before
+    /// @return the reason for a new assignment, if one is needed
     Optional<Cause> see(Topics current) {
         if (current.equals(topics)) {
             return Optional.empty();
         }
         boolean isFirst = topics == null;
+        var before = partitionCounts();
         topics = current;
-        var before = Map.copyOf(found);
         found.clear();
-        members.all().forEach(this::find);
-        boolean differs = isFirst ? !isSettled() : !found.equals(before);
-        if (isOutdated || !differs) {
-            return Optional.empty();
+        if (isFirst) {
+            return isOutdated() || isSettled()
+                    ? Optional.empty()
+                    : Optional.of(
+                            Cause.of(
+                                    Kind.COORDINATOR,
+                                    "partitions were changing hands when the coordinator changed"));
         }
-        isOutdated = true;
-        return Optional.of(
-                isFirst
-                        ? Cause.of(
-                                Kind.COORDINATOR,
-                                "partitions were changing hands when the coordinator changed")
-                        : Cause.of(Kind.TOPICS, "topics came or went, or got more partitions"));
+        return before.equals(partitionCounts())
+                ? Optional.empty()
+                : Optional.of(Cause.of(Kind.TOPICS, "topics came or went, or got more partitions"));
     }
 
-    /// After a change of the coordinator nobody knows the shares. But where every member has come
-    /// to the group's epoch and no partition is without an owner, everybody has its share.
+    /// Whether the restored assignment is a valid target: every member has reached the group epoch,
+    /// owns only subscribed topics, and every partition has an owner.
     private boolean isSettled() {
         var wanted = new HashSet<PartitionId>();
         partitionCounts()
@@ -91,10 +141,17 @@ final class Target {
                         wanted.add(new PartitionId(topic, i));
                     }
                 });
-        members.all()
-                .forEach(member -> shares.put(member.id, PartitionId.copyOf(member.partitions)));
-        return members.all().stream().allMatch(member -> member.epoch == epoch || member.isAway())
+        return members.all().stream()
+                        .allMatch(member ->
+                                (member.epoch == epoch || member.isAway())
+                                        && ownsOnlySubscribed(member))
                 && wanted.equals(members.owned());
+    }
+
+    private boolean ownsOnlySubscribed(ConsumerMember member) {
+        var subscribedIds = topicIdsOf(member);
+        return member.partitions.stream()
+                .allMatch(partition -> subscribedIds.contains(partition.topicId()));
     }
 
     private Map<Uuid, Integer> find(ConsumerMember member) {
@@ -104,15 +161,25 @@ final class Target {
 
     private Map<Uuid, Integer> partitionCounts() {
         var counts = new HashMap<Uuid, Integer>();
-        found.values().forEach(counts::putAll);
+        members.all().stream().map(this::find).distinct().forEach(counts::putAll);
         return counts;
     }
 
-    /// What the members read together; empty before topics were looked at for all of them.
-    Optional<Set<Uuid>> subscribed() {
-        return topics == null || isOutdated
-                ? Optional.empty()
-                : Optional.of(partitionCounts().keySet());
+    /// The names of the topics that the members subscribe to; empty while a regular expression is
+    /// not resolved.
+    Optional<Set<String>> subscribed() {
+        if (subscribed == null) {
+            var names = new HashSet<String>();
+            for (var member : members.all()) {
+                if (member.subscription.regex().isPresent() && member.resolvedRegex == null) {
+                    return Optional.empty();
+                }
+                names.addAll(member.subscription.topics());
+                names.addAll(member.subscription.regexTopics());
+            }
+            subscribed = Collections.unmodifiableSet(names);
+        }
+        return Optional.of(subscribed);
     }
 
     /// Works the shares out, if they are outdated.
@@ -120,18 +187,16 @@ final class Target {
     /// @param intervalMs the least time since that was done last
     /// @return what moves by that; empty if it was not done
     Optional<Moves> assign(Assignor assignor, long intervalMs, long nowMs) {
-        if (!isOutdated || nowMs - assignedAtMs < intervalMs) {
+        if (!isOutdated() || nowMs - assignedAtMs < intervalMs) {
             return Optional.empty();
         }
         var before = shares;
-        found.clear();
         var subscribers =
                 members.all().stream()
                         .map(member -> new Subscriber(member.id, find(member).keySet(), of(member)))
                         .toList();
         shares = new HashMap<>(assignor.assign(subscribers, partitionCounts(), racks()));
-        epoch++;
-        isOutdated = false;
+        epoch = groupEpoch;
         assignedAtMs = nowMs;
         return Optional.of(moves(before));
     }

@@ -1,21 +1,29 @@
 package io.moldau.broker.group.consumer;
 
 import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.TopicChange;
 import io.moldau.metadata.TopicImage;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The topics that there are, as far as groups care. Another one stands for other topics or other
 /// numbers of partitions; who leads them is the same to a group.
 public final class Topics {
+    private static final int CACHED_REGEXES_MAX = 100;
+
     private final ClusterImage image;
+    private final Map<String, Set<String>> matchesByRegex = new ConcurrentHashMap<>();
 
     private Topics(ClusterImage image) {
         this.image = image;
@@ -45,20 +53,41 @@ public final class Topics {
     /// How many partitions each topic of the subscription has.
     Map<Uuid, Integer> of(Subscription subscription) {
         var found = new HashMap<Uuid, Integer>();
-        for (var name : subscription.topics()) {
-            var topic = image.topic(name);
-            if (topic != null) {
-                found.put(topic.id(), topic.partitions().size());
+        for (var names : List.of(subscription.topics(), subscription.regexTopics())) {
+            for (var name : names) {
+                var topic = image.topic(name);
+                if (topic != null) {
+                    found.put(topic.id(), size(topic));
+                }
             }
         }
-        subscription
-                .regex()
-                .map(Pattern::compile)
-                .ifPresent(regex ->
-                        image.topics().stream()
-                                .filter(topic -> regex.matches(topic.name()))
-                                .forEach(topic -> found.put(topic.id(), size(topic))));
         return Map.copyOf(found);
+    }
+
+    /// The names of the topics that a regular expression matches; none if it is invalid.
+    Set<String> matching(String regex) {
+        var matches = matchesByRegex.get(regex);
+        if (matches == null) {
+            matches = match(regex);
+            if (matchesByRegex.size() >= CACHED_REGEXES_MAX) {
+                matchesByRegex.clear();
+            }
+            matchesByRegex.put(regex, matches);
+        }
+        return matches;
+    }
+
+    private Set<String> match(String regex) {
+        try {
+            var pattern = Pattern.compile(regex);
+            return Collections.unmodifiableSet(
+                    image.topics().stream()
+                            .map(TopicImage::name)
+                            .filter(pattern::matches)
+                            .collect(Collectors.toSet()));
+        } catch (PatternSyntaxException invalid) {
+            return Set.of(); // The group rejects the heartbeat.
+        }
     }
 
     /// Where replicas of a partition are, as of when the topics last changed.

@@ -23,7 +23,7 @@ class ConsumerGroupTest {
         var anne = rig.client("anne").reports();
 
         assertThat(anne.reads()).containsExactly(0, 1, 2);
-        assertThat(anne.epoch).isEqualTo(1);
+        assertThat(anne.epoch).isEqualTo(2);
         assertThat(rig.group.stateName()).isEqualTo("Stable");
     }
 
@@ -281,14 +281,15 @@ class ConsumerGroupTest {
         // It had set out when the news came.
         assertThat(commit(rig, "anne", before, anne.owned)).isEqualTo(Errors.NONE);
         assertThat(commit(rig, "anne", before, lost)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
-        assertThat(commit(rig, "anne", before - 1, Set.of())).isEqualTo(Errors.STALE_MEMBER_EPOCH);
+        assertThat(commit(rig, "anne", before - 1, anne.owned))
+                .isEqualTo(Errors.STALE_MEMBER_EPOCH);
         assertThat(commit(rig, "carl", 1, Set.of())).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         assertThat(commit(rig, "", -1, Set.of())).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
     private static Errors commit(
             ConsumerRig rig, String memberId, int epoch, Set<PartitionId> partitions) {
-        return rig.group.admitCommit(memberId, Optional.empty(), epoch, partitions);
+        return rig.group.offsetFencing().validateCommit(memberId, epoch, partitions);
     }
 
     @Test
@@ -326,16 +327,16 @@ class ConsumerGroupTest {
         var rig = ConsumerRig.settled(8, "anne");
         rig.settings =
                 new ConsumerGroupSettings(45_000, 5_000, 1_000, 100, BIDIRECTIONAL, Assignors.ALL);
-        rig.client("bert").reports();
         int epoch = rig.group.epoch();
+        rig.client("bert").reports();
 
         rig.client("carl").reports();
         rig.client("dora").reports();
-        assertThat(rig.group.epoch()).isEqualTo(epoch);
+        assertThat(rig.group.view().assignmentEpoch()).isEqualTo(epoch);
         rig.advance(1_000);
         rig.settle();
-
-        assertThat(rig.group.epoch()).isEqualTo(epoch);
+        assertThat(rig.group.takeEpisodes().getLast().causes()).hasSize(3);
+        assertThat(rig.group.view().assignmentEpoch()).isEqualTo(epoch + 3);
         assertThat(rig.clients).allMatch(client -> client.owned.size() == 2);
     }
 
@@ -345,34 +346,31 @@ class ConsumerGroupTest {
                 Assignors.of(
                         List.of(
                                 "org.apache.kafka.coordinator.group.assignor.RangeAssignor",
-                                "own"));
+                                "uniform"));
         var rig = new ConsumerRig();
         rig.settings = new ConsumerGroupSettings(45_000, 5_000, 0, 100, BIDIRECTIONAL, ranges);
 
         rig.client("anne").reports();
 
         assertThat(rig.group.view().assignorName()).isEqualTo("range");
-        assertThat(Assignors.of(List.of("own"))).isEqualTo(Assignors.ALL);
     }
 
     /// Found by the simulation: what the newcomer was about to go on from had expired by then.
     @Test
-    void whatAMemberReadsIsNotKnownBeforeThereIsAnAssignment() {
+    void subscriptionsCountBeforeThereIsAnAssignment() {
         // given
         var rig = ConsumerRig.settled(4);
         rig.settings =
                 new ConsumerGroupSettings(45_000, 5_000, 1_000, 100, BIDIRECTIONAL, Assignors.ALL);
         var anne = rig.client("anne");
         anne.topics = List.of("u");
-        anne.reports().leaves();
+        anne.reports();
 
         // when
         rig.client("bert").reports();
 
         // then
-        assertThat(rig.group.subscribed()).isEmpty();
-        rig.advance(1_000);
-        rig.settle();
-        assertThat(rig.group.subscribed().orElseThrow()).hasSize(1);
+        assertThat(rig.group.stateName()).isEqualTo("Assigning");
+        assertThat(rig.group.subscribed()).contains(Set.of("t", "u"));
     }
 }

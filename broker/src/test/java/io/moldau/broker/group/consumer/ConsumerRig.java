@@ -3,6 +3,7 @@ package io.moldau.broker.group.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.MemoryGroupStore;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.PartitionId;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.HashTreePMap;
 
@@ -25,6 +27,13 @@ final class ConsumerRig {
             new ConsumerGroupSettings(
                     45_000, 5_000, 0, 100, MigrationPolicy.BIDIRECTIONAL, Assignors.ALL);
     long nowMs = 1_000_000;
+
+    /// Entries of the form `principal:topic`.
+    final Set<String> denied = new HashSet<>();
+
+    boolean authorizerFails;
+    private ClusterImage image = store.image();
+    private Topics currentTopics = Topics.of(image);
 
     /// What new clients subscribe to beside topic `t`.
     Optional<String> patternOfAll = Optional.empty();
@@ -79,6 +88,12 @@ final class ConsumerRig {
         settle();
     }
 
+    private Topics topics() {
+        currentTopics = currentTopics.after(image, store.image());
+        image = store.image();
+        return currentTopics;
+    }
+
     private void save() {
         if (group.mayBeginSave()) {
             store.apply(group.beginSave(MetadataCommand.ANY_COORDINATOR));
@@ -91,6 +106,7 @@ final class ConsumerRig {
         Optional<String> instance;
         List<String> topics = List.of("t");
         Optional<String> regex = Optional.empty();
+        String principal = "alice";
         int epoch;
         Set<PartitionId> owned = new HashSet<>();
 
@@ -130,12 +146,36 @@ final class ConsumerRig {
         }
 
         Answer send(int memberEpoch) {
-            last =
-                    group.heartbeat(
-                            heartbeat(memberEpoch), Topics.of(store.image()), settings, nowMs);
+            last = process(heartbeat(memberEpoch));
             heard(last);
             save();
             return last;
+        }
+
+        /// Resolves the regular expression as the coordinator does.
+        private Answer process(Heartbeat beat) {
+            var current = topics();
+            var resolved =
+                    group.regexOf(beat)
+                            .map(text ->
+                                    new RegexQuery(text, current, principal, denied.hashCode()))
+                            .filter(query -> !authorizerFails && !group.hasResolved(id, query))
+                            .map(query ->
+                                    new ResolvedRegex(
+                                            query,
+                                            query.matches().stream()
+                                                    .filter(topic ->
+                                                            !denied.contains(
+                                                                    principal + ":" + topic))
+                                                    .collect(Collectors.toSet())));
+            return group.heartbeat(beat, resolved.orElse(null), current, settings, nowMs);
+        }
+
+        /// The names of the topics that it consumes.
+        Set<String> consumedTopics() {
+            return owned.stream()
+                    .map(partition -> topics().nameOf(partition.topicId()))
+                    .collect(Collectors.toSet());
         }
 
         /// Its session goes on, whether or not it learns of that.
@@ -163,7 +203,7 @@ final class ConsumerRig {
 
         /// The coordinator dies before it has saved what it was about to tell.
         void reportsToADyingCoordinator() {
-            heard(group.heartbeat(heartbeat(epoch), Topics.of(store.image()), settings, nowMs));
+            heard(process(heartbeat(epoch)));
             tellsAll = true;
             takeOver();
         }

@@ -38,7 +38,7 @@ class NearMembersTest {
                         Optional.of(Set.of()),
                         "client",
                         "/127.0.0.1");
-        return group.heartbeat(beat, Topics.of(store.image()), settings, nowMs);
+        return group.heartbeat(beat, null, Topics.of(store.image()), settings, nowMs);
     }
 
     @Test

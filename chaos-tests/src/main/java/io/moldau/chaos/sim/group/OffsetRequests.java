@@ -81,7 +81,7 @@ final class OffsetRequests {
                                     committer.memberId(),
                                     member.instance(),
                                     committer.generation(),
-                                    Errors.ILLEGAL_GENERATION),
+                                    member instanceof SimConsumer),
                     (outcome, term) -> answer.accept(group.onCommitted(command, outcome), term),
                     failure -> answer.accept(Requests.error(failure), null));
         });
