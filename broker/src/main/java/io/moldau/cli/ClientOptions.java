@@ -4,10 +4,7 @@ import io.moldau.broker.config.ConfigProviders;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.env.TextFile;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.UnknownHostException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +18,7 @@ import picocli.CommandLine.Option;
 
 /// Where the broker is and how to talk to it; the same for every command that asks one.
 final class ClientOptions {
-    private static final int CONNECT_TIMEOUT_MS = 2000;
+
     private static final int REQUEST_TIMEOUT_MS = 10_000;
     private static final int CALL_TIMEOUT_MS = 15_000;
 
@@ -53,7 +50,7 @@ final class ClientOptions {
     /// An admin client of a broker that is known to listen.
     Admin admin() {
         var properties = properties(Map.of());
-        requireListening();
+        requireListening(properties);
         return Admin.create(properties);
     }
 
@@ -95,41 +92,13 @@ final class ClientOptions {
         properties.keySet().removeIf(name -> ConfigProviders.configures(name.toString()));
     }
 
-    /// Kafka's clients try a closed port again and again until their time is over; a person wants
-    /// to know at once.
+    /// Kafka's clients retry until their timeout where they cannot connect; this reports the cause
+    /// at once.
     ///
-    /// @throws CliException none of the addresses accepts a connection
-    void requireListening() {
-        var addresses = addresses();
-        String reason = "";
-        for (var address : addresses) {
-            try (var socket = new Socket()) {
-                socket.connect(
-                        new InetSocketAddress(address.getHostString(), address.getPort()),
-                        CONNECT_TIMEOUT_MS);
-                if (saysNothingOfItself() && !Doorbell.isAnswered(socket)) {
-                    throw CliException.failure(
-                            "The broker at %s asks for TLS or a login: say --trust FILE and --user NAME, or name the client's settings with --command-config."
-                                    .formatted(address.getHostString() + ":" + address.getPort()));
-                }
-                return;
-            } catch (UnknownHostException unknown) {
-                reason = "the name %s is not known".formatted(address.getHostString());
-            } catch (ConnectException refused) {
-                reason = "Connection refused";
-            } catch (IOException failed) {
-                reason = failed.getMessage();
-            } catch (IllegalArgumentException unknown) {
-                reason = "the name %s is not known".formatted(address.getHostString());
-            }
-        }
-        throw CliException.failure(
-                "No broker answers at %s (%s): is it running? Start one with: moldau start"
-                        .formatted(bootstrap, reason));
-    }
-
-    private boolean saysNothingOfItself() {
-        return configFile == null && !settings.containsKey("security.protocol") && login.isEmpty();
+    /// @param properties the result of [#properties]
+    /// @throws CliException a client with these settings cannot connect
+    void requireListening(Properties properties) {
+        new ConnectionCheck(bootstrap, properties).run(addresses());
     }
 
     private List<InetSocketAddress> addresses() {

@@ -4,7 +4,7 @@ package io.moldau.cli;
 abstract class CommandGroup extends MoldauCommand {
     @Override
     final int run() {
-        spec().commandLine().usage(session().out());
+        spec().commandLine().usage(session().rawOut());
         return ExitStatus.OK;
     }
 }

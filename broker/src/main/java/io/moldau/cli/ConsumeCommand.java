@@ -11,8 +11,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -32,7 +30,6 @@ import picocli.CommandLine.Parameters;
         })
 final class ConsumeCommand extends MoldauCommand {
     private static final Duration POLL = Duration.ofMillis(500);
-    private static final long STOP_TIMEOUT_MS = 3000;
 
     @Mixin private ClientOptions client;
 
@@ -85,7 +82,7 @@ final class ConsumeCommand extends MoldauCommand {
             description = "json prints each record as an object on its own line")
     private AdminCommand.Format outputFormat;
 
-    private volatile boolean stopping;
+    private final ConsumerShutdown shutdown = new ConsumerShutdown();
 
     @Override
     int run() throws Exception {
@@ -113,27 +110,26 @@ final class ConsumeCommand extends MoldauCommand {
                                 && !"false".equals(properties.get("enable.auto.commit")));
         // The client's own commits would be of all that was fetched.
         properties.put("enable.auto.commit", "false");
-        client.requireListening();
-        var stopped = new CountDownLatch(1);
-        try (var consumer =
-                new KafkaConsumer<>(
-                        properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            var hook = stopOnSignal(consumer, stopped);
-            var out = new RecordOutput(session().out(), session().unread());
+        client.requireListening(properties);
+        try (shutdown;
+                var consumer =
+                        new KafkaConsumer<>(
+                                properties,
+                                new ByteArrayDeserializer(),
+                                new ByteArrayDeserializer())) {
+            shutdown.watch(consumer);
+            var out = new RecordOutput(session().rawOut(), session().unread());
             var progress = commits ? new GroupProgress(consumer) : null;
             try {
                 consume(consumer, target, printer, out, progress);
-            } catch (WakeupException asked) {
-                stopping = true;
+            } catch (WakeupException _) {
+                // A signal ends the command normally.
             } finally {
                 out.flush();
                 if (progress != null) {
                     progress.commit(out.isClosed() ? out.taken() : out.written());
                 }
-                forget(hook);
             }
-        } finally {
-            stopped.countDown();
         }
         return ExitStatus.OK;
     }
@@ -148,36 +144,6 @@ final class ConsumeCommand extends MoldauCommand {
                     out.write((RecordJson.of(record) + "\n").getBytes(StandardCharsets.UTF_8));
         }
         return RecordFormat.parse(format == null ? "%s\\n" : format)::write;
-    }
-
-    /// Ctrl-C lets the group know that its member goes, before the process does.
-    private Thread stopOnSignal(KafkaConsumer<byte[], byte[]> consumer, CountDownLatch stopped) {
-        var hook =
-                new Thread(
-                        () -> {
-                            stopping = true;
-                            consumer.wakeup();
-                            try {
-                                boolean inTime =
-                                        stopped.await(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-                                // Otherwise the group finds out by the session's timeout.
-                                Runtime.getRuntime()
-                                        .halt(inTime ? ExitStatus.OK : ExitStatus.FAILURE);
-                            } catch (InterruptedException e) {
-                                Thread.currentThread().interrupt();
-                            }
-                        },
-                        "stop-on-signal");
-        Runtime.getRuntime().addShutdownHook(hook);
-        return hook;
-    }
-
-    private static void forget(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException alreadyStopping) {
-            hook.setName("stop-on-signal, under way");
-        }
     }
 
     private void consume(
@@ -199,7 +165,7 @@ final class ConsumeCommand extends MoldauCommand {
         long left = count;
         while (left > 0 && !out.isClosed() && !reached(consumer, ends)) {
             for (var record : consumer.poll(POLL)) {
-                if (left > 0 && !stopping && isWanted(record, ends)) {
+                if (left > 0 && !shutdown.isRequested() && isWanted(record, ends)) {
                     printer.print(record, out);
                     left--;
                     if (progress != null) {

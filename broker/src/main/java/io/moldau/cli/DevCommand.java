@@ -229,7 +229,7 @@ final class DevCommand extends MoldauCommand {
 
     private void print(String line) {
         synchronized (nodes) {
-            session().out().println(line);
+            session().out().print(line + "\n");
             session().out().flush();
         }
     }

@@ -5,7 +5,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -29,6 +31,13 @@ final class Failures {
                     CliException.failure(
                             "The broker does not serve what this command needs (%s)."
                                     .formatted(withoutStop(unsupported.getMessage())));
+            case IllegalSaslStateException unexpected ->
+                    CliException.failure(
+                            "The listener does not use SASL: remove --user, or set security.protocol to PLAINTEXT or SSL (%s)."
+                                    .formatted(withoutStop(unexpected.getMessage())));
+            case SslAuthenticationException failed ->
+                    CliException.failure(
+                            "The TLS handshake failed: " + sentence(rootCause(failed)));
             case AuthenticationException refused ->
                     CliException.failure(
                             "The broker refused the login (%s)."
@@ -58,6 +67,10 @@ final class Failures {
             inner = inner.getCause();
         }
         return inner;
+    }
+
+    static Throwable rootCause(Throwable failure) {
+        return failure.getCause() == null ? failure : rootCause(failure.getCause());
     }
 
     private static String sentence(Throwable failure) {

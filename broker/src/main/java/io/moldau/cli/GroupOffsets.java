@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out which offsets a group would move to.
 final class GroupOffsets {
-    private static final Comparator<TopicPartition> BY_NAME =
+    static final Comparator<TopicPartition> BY_NAME =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     private GroupOffsets() {}

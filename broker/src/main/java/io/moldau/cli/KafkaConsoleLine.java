@@ -29,7 +29,7 @@ final class KafkaConsoleLine {
     }
 
     List<String> produce() {
-        var translated = new ArrayList<>(List.of("produce", line.value("--topic").orElseThrow()));
+        var translated = new ArrayList<>(List.of("produce", line.required("--topic")));
         if (isTrue("parse.key")) {
             translated.addAll(List.of("-K", properties.getOrDefault("key.separator", TAB)));
         }
@@ -50,7 +50,7 @@ final class KafkaConsoleLine {
     }
 
     List<String> consume() {
-        var translated = new ArrayList<>(List.of("consume", line.value("--topic").orElseThrow()));
+        var translated = new ArrayList<>(List.of("consume", line.required("--topic")));
         boolean inGroup = line.has("--group");
         if (!inGroup && !line.has("--offset")) {
             translated.addAll(List.of("-o", line.has("--from-beginning") ? "beginning" : "end"));

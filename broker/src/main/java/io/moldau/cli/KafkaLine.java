@@ -1,6 +1,7 @@
 package io.moldau.cli;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// A command line as Kafka's own tools take it, and the same as `moldau` takes it.
 ///
 /// `kafka-topics --create --topic orders --partitions 3` becomes `topics create orders --partitions
-/// 3`. The first word may be the tool, with or without `.sh`, or our command.
+/// 3`. The first word may be the tool, with or without `.sh`, or our command. [KafkaTool] runs the
+/// former; the translation is what [OlderFlags] suggests for the latter.
 final class KafkaLine {
     private static final Map<String, String> COMMANDS =
             Map.of(
@@ -22,8 +24,14 @@ final class KafkaLine {
                     "kafka-console-consumer", "consume");
 
     private static final Set<String> ACTIONS =
-            Set.of("--create", "--list", "--describe", "--alter", "--delete", "--reset-offsets");
-
+            Set.of(
+                    "--create",
+                    "--list",
+                    "--describe",
+                    "--alter",
+                    "--delete",
+                    "--reset-offsets",
+                    "--delete-offsets");
     private static final Set<String> SWITCHES =
             Set.of(
                     "--all",
@@ -37,7 +45,6 @@ final class KafkaLine {
                     "--if-exists",
                     "--if-not-exists",
                     "--members",
-                    "--state",
                     "--sync",
                     "--to-earliest",
                     "--to-latest",
@@ -48,6 +55,7 @@ final class KafkaLine {
     record Flag(String name, @Nullable String value) {}
 
     private final List<String> args;
+    private final String tool;
     private final String command;
     private final boolean ofKafkasTool;
     private final List<Flag> flags = new ArrayList<>();
@@ -55,6 +63,7 @@ final class KafkaLine {
     KafkaLine(List<String> args) {
         this.args = List.copyOf(args);
         var first = args.isEmpty() ? "" : args.getFirst().replaceAll("\\.sh$", "");
+        tool = first;
         ofKafkasTool = COMMANDS.containsKey(first);
         command = COMMANDS.getOrDefault(first, first);
         for (int i = 1; i < args.size(); i++) {
@@ -66,13 +75,24 @@ final class KafkaLine {
             } else if (arg.startsWith("--") && equals > 0) {
                 flags.add(new Flag(arg.substring(0, equals), arg.substring(equals + 1)));
             } else if (arg.startsWith("--")) {
-                flags.add(new Flag(arg, i + 1 < args.size() ? args.get(++i) : ""));
+                boolean hasValue = i + 1 < args.size() && !args.get(i + 1).startsWith("--");
+                flags.add(new Flag(arg, hasValue ? args.get(++i) : ""));
             }
         }
     }
 
     boolean isOfKafkasTool() {
         return ofKafkasTool;
+    }
+
+    /// The first argument, without `.sh`.
+    String tool() {
+        return tool;
+    }
+
+    /// Moldau's command for the same purpose.
+    String command() {
+        return command;
     }
 
     boolean has(String flag) {
@@ -84,7 +104,7 @@ final class KafkaLine {
         return switch (command) {
             case "topics", "groups", "configs" ->
                     flags.stream().anyMatch(flag -> ACTIONS.contains(flag.name()));
-            case "produce", "consume" -> has("--topic");
+            case "produce", "consume" -> has("--topic") || has("--include");
             default -> false;
         };
     }
@@ -114,6 +134,42 @@ final class KafkaLine {
                 .filter(given -> given.name().equals(flag))
                 .map(Flag::value)
                 .reduce((_, last) -> last);
+    }
+
+    /// The values of all occurrences of these flags, in order.
+    List<String> values(String... names) {
+        var wanted = Set.of(names);
+        return flags.stream()
+                .filter(flag -> wanted.contains(flag.name()))
+                .map(Flag::value)
+                .toList();
+    }
+
+    /// The same for flags whose values are `key=value`.
+    Map<String, String> properties(String... names) {
+        var properties = new LinkedHashMap<String, String>();
+        for (var property : values(names)) {
+            var parts = property.split("=", 2);
+            properties.put(parts[0], parts.length == 2 ? parts[1] : "");
+        }
+        return properties;
+    }
+
+    /// @throws CliException the flag is missing or has no value
+    String required(String flag) {
+        return value(flag)
+                .filter(value -> !value.isEmpty())
+                .orElseThrow(() ->
+                        CliException.usage("%s needs %s with a value.".formatted(tool, flag)));
+    }
+
+    /// @throws CliException the value is not an integer
+    Optional<Long> number(String flag) {
+        try {
+            return value(flag).map(Long::valueOf);
+        } catch (NumberFormatException notANumber) {
+            throw CliException.usage("The value of %s must be an integer.".formatted(flag));
+        }
     }
 
     String action() {

@@ -36,10 +36,6 @@ final class LoginOptions {
                     "speak TLS, with brokers whose certificate comes from one in this PEM file")
     private Path trusted;
 
-    boolean isEmpty() {
-        return user == null && trusted == null;
-    }
-
     /// Of a Kafka client; empty if nobody asked for anything.
     Map<String, String> settings(Map<String, String> environment) {
         var settings = new HashMap<String, String>();

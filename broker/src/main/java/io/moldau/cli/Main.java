@@ -120,14 +120,22 @@ public final class Main implements Callable<Integer>, InSession {
             }
         }
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        line.setOut(new PrintWriter(session.out(), true, StandardCharsets.UTF_8));
+        line.setOut(new PrintWriter(session.rawOut(), true, StandardCharsets.UTF_8));
+        line.setExecutionStrategy(parsed -> {
+            // Only help, which picocli styles itself, is printed unfiltered.
+            var command = parsed.asCommandLineList().getLast();
+            if (command.getSubcommands().isEmpty() && !command.isUsageHelpRequested()) {
+                command.setOut(new PrintWriter(session.out(), true, StandardCharsets.UTF_8));
+            }
+            return new CommandLine.RunLast().execute(parsed);
+        });
         line.setErr(new PrintWriter(session.err(), true, StandardCharsets.UTF_8));
         line.setExecutionExceptionHandler((failure, _, _) -> explain(session, failure));
         line.setParameterExceptionHandler((misuse, given) -> explain(session, misuse, given));
         return line.execute(args);
     }
 
-    /// `moldau kafka-topics --list` does what `moldau topics list` does.
+    /// `moldau kafka-topics --list` prints what Kafka's tool of that name prints.
     private static int runAsKafkasTool(Session session, String... args) {
         var line = new KafkaLine(List.of(args));
         var advice = line.has("--zookeeper") ? OlderFlags.advice(List.of(args)) : NO_ADVICE;
@@ -135,15 +143,18 @@ public final class Main implements Callable<Integer>, InSession {
             if (advice.isPresent()) {
                 throw CliException.usage(advice.get());
             }
-            return execute(session, line.translated().toArray(String[]::new));
-        } catch (CliException untranslatable) {
-            return explain(session, untranslatable);
+            if (!line.hasAction() || line.has("--help")) {
+                return execute(session, line.command(), "--help");
+            }
+            return KafkaTool.run(session, line);
+        } catch (Exception failure) {
+            return explain(session, failure);
         }
     }
 
     @Override
     public Integer call() {
-        CommandLine.usage(this, session.out());
+        CommandLine.usage(this, session.rawOut());
         return ExitStatus.OK;
     }
 

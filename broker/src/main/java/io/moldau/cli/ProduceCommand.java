@@ -82,7 +82,7 @@ final class ProduceCommand extends MoldauCommand {
                                 "delivery.timeout.ms", DELIVERY_TIMEOUT_MS,
                                 "compression.type", compression == null ? "none" : compression));
         var recordHeaders = parsedHeaders();
-        client.requireListening();
+        client.requireListening(properties);
         long sent;
         try (var producer =
                 new KafkaProducer<>(

@@ -1,5 +1,7 @@
 package io.moldau.cli;
 
+import io.moldau.cli.text.TextOutput;
+import io.moldau.cli.text.TextOutput.Style;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -14,18 +16,29 @@ import java.util.function.IntSupplier;
 
 /// The world of one command: its streams, and whether a person reads them.
 ///
-/// The streams carry bytes: text is UTF-8 whatever the locale says, and records pass unchanged.
+/// Text is UTF-8 whatever the locale says, and is printed to [#out()] and [#err()], which replace
+/// control characters.
 ///
+/// @param rawOut standard output for records, which pass unchanged, and for Moldau's own escape
+///   sequences
 /// @param terminal standard output is a terminal
 /// @param unread bytes in the pipe behind standard output; 0 where there is none
 public record Session(
-        InputStream in, PrintStream out, PrintStream err, boolean terminal, IntSupplier unread) {
+        InputStream in, PrintStream rawOut, PrintStream err, boolean terminal, IntSupplier unread) {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int FILE_TYPE = 0170000;
     private static final int PIPE = 0010000;
 
+    public Session {
+        err = new TextOutput(err);
+    }
+
     public Session(InputStream in, PrintStream out, PrintStream err, boolean terminal) {
         this(in, out, err, terminal, () -> 0);
+    }
+
+    public TextOutput out() {
+        return new TextOutput(rawOut);
     }
 
     /// That of the process.
@@ -65,28 +78,26 @@ public record Session(
     }
 
     String bold(String text) {
-        return styled("1", text);
+        return styled(Style.BOLD, text);
     }
 
     String dim(String text) {
-        return styled("2", text);
+        return styled(Style.DIM, text);
     }
 
     String red(String text) {
-        return styled("31", text);
+        return styled(Style.RED, text);
     }
 
     String green(String text) {
-        return styled("32", text);
+        return styled(Style.GREEN, text);
     }
 
     String yellow(String text) {
-        return styled("33", text);
+        return styled(Style.YELLOW, text);
     }
 
-    private String styled(String code, String text) {
-        return terminal && System.getenv("NO_COLOR") == null
-                ? "\u001b[" + code + "m" + text + "\u001b[0m"
-                : text;
+    private String styled(Style style, String text) {
+        return terminal && System.getenv("NO_COLOR") == null ? style.apply(text) : text;
     }
 }

@@ -185,13 +185,12 @@ final class StraysCommand extends CommandGroup {
             var absolute = path.toAbsolutePath().normalize();
             var stray =
                     find(absolute, StrayLog.in(Disk.system(), absolute.resolve("..").normalize()));
-            client.requireListening();
+            var settings = client.properties(Map.of());
+            client.requireListening(settings);
             List<Path> corrupt;
             try (var producer =
                     new KafkaProducer<>(
-                            client.properties(Map.of()),
-                            new ByteArraySerializer(),
-                            new ByteArraySerializer())) {
+                            settings, new ByteArraySerializer(), new ByteArraySerializer())) {
                 corrupt = StrayRecords.forEach(stray, record -> send(producer, record));
             }
             checkDelivered();

@@ -1,13 +1,17 @@
 package io.moldau.cli;
 
+import io.moldau.cli.text.ControlCharacters;
+import io.moldau.cli.text.TextOutput;
 import io.moldau.cli.top.Key;
 import io.moldau.cli.top.Line;
 import io.moldau.cli.top.Size;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +39,7 @@ final class Terminal implements AutoCloseable {
     private final InputStream typed;
     private final String settings;
     private final Thread hook = new Thread(this::restore, "restore-terminal");
-    private String shown = "";
+    private List<Line> shown = List.of();
     private boolean closed;
 
     private Terminal(Session session, InputStream typed, String settings) {
@@ -93,15 +97,21 @@ final class Terminal implements AutoCloseable {
 
     /// Draws over what is there, without wiping it first: nothing flickers.
     synchronized void show(List<Line> lines) {
-        var text = new StringBuilder(BEGIN);
+        if (closed || lines.equals(shown)) {
+            return;
+        }
+        shown = List.copyOf(lines);
+        var page = new ByteArrayOutputStream();
+        var controls = new PrintStream(page, false, StandardCharsets.UTF_8);
+        var text = new TextOutput(controls);
+        controls.print(BEGIN);
         for (int i = 0; i < lines.size(); i++) {
-            text.append(i == 0 ? "" : "\r\n").append(dressed(lines.get(i))).append(END_OF_LINE);
+            controls.print(i == 0 ? "" : "\r\n");
+            text.print(ControlCharacters.replace(dressed(lines.get(i))));
+            controls.print(END_OF_LINE);
         }
-        text.append(END);
-        if (!closed && !text.toString().equals(shown)) {
-            shown = text.toString();
-            write(shown);
-        }
+        controls.print(END);
+        write(page.toString(StandardCharsets.UTF_8));
     }
 
     private String dressed(Line line) {
@@ -110,13 +120,13 @@ final class Terminal implements AutoCloseable {
             case HEAD -> session.bold(line.text());
             case DIM -> session.dim(line.text());
             case ALARM -> session.red(line.text());
-            case CHOSEN -> "\u001b[7m" + line.text() + "\u001b[0m";
+            case CHOSEN -> TextOutput.Style.REVERSE.apply(line.text());
         };
     }
 
     private void write(String text) {
-        session.out().print(text);
-        session.out().flush();
+        session.rawOut().print(text);
+        session.rawOut().flush();
     }
 
     private synchronized void restore() {

@@ -227,7 +227,7 @@ final class TopicsCommand extends CommandGroup {
             if (durability != null) {
                 out.println("  " + session().dim("durable: " + durability));
             }
-            out.println(partitions(topic).asText(session()::bold));
+            out.print(partitions(topic).asText(session()::bold) + "\n");
         }
 
         private static Table partitions(TopicDescription topic) {

@@ -16,9 +16,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
+import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
 import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +33,9 @@ class MetricsPushTest {
 
     /// The latest metrics by their names.
     private final Map<String, Metric> taken = new ConcurrentHashMap<>();
+
+    private volatile byte[] response = {};
+    private final AtomicInteger requests = new AtomicInteger();
 
     private HttpServer collector = listening(0);
 
@@ -62,7 +68,11 @@ class MetricsPushTest {
                         .flatMap(scope -> scope.getMetricsList().stream())
                         .forEach(metric -> taken.put(metric.getName(), metric));
             }
-            exchange.sendResponseHeaders(isKnown ? 200 : 401, -1);
+            var answer = response;
+            exchange.sendResponseHeaders(
+                    isKnown ? 200 : 401, answer.length == 0 ? -1 : answer.length);
+            exchange.getResponseBody().write(answer);
+            requests.incrementAndGet();
         }
     }
 
@@ -113,6 +123,32 @@ class MetricsPushTest {
                     .matches(times ->
                             times.getBucketCountsCount() == times.getExplicitBoundsCount() + 1);
         }
+    }
+
+    @Test
+    void logsAPartialSuccessOnce() throws Exception {
+        var partial =
+                ExportMetricsPartialSuccess.newBuilder()
+                        .setRejectedDataPoints(7)
+                        .setErrorMessage("too-many-series");
+        response =
+                ExportMetricsServiceResponse.newBuilder()
+                        .setPartialSuccess(partial)
+                        .build()
+                        .toByteArray();
+        var stderr = System.err;
+        var log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+
+        try (var _ = node()) {
+            await().until(() -> requests.get() > 3);
+        } finally {
+            System.setErr(stderr);
+        }
+
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .containsOnlyOnce("partial success")
+                .contains("rejectedDataPoints=7", "too-many-series");
     }
 
     @Test

@@ -218,11 +218,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private void pushMetrics(NodeView view) {
-        config.find("otel.exporter.otlp.endpoint")
-                .map(endpoint ->
-                        Collector.at(
-                                endpoint,
-                                config.findPassword("otel.exporter.otlp.headers").orElse("")))
+        Collector.of(config)
                 .ifPresent(collector ->
                         opened(
                                 MetricsPush.start(

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.Range;
@@ -16,7 +17,11 @@ import org.apache.kafka.common.config.ConfigException;
 final class MetricsSettings {
     private static final Set<String> SCHEMES = Set.of("http", "https");
 
-    static final List<Setting> ALL =
+    private static final ConfigDef.Validator ENDPOINT =
+            LambdaValidator.with(
+                    (name, value) -> checkEndpoint(name, (String) value), () -> "http://host:port");
+
+    private static final List<Setting> GENERAL =
             List.of(
                     ofInt(
                                     "telemetry.max.bytes",
@@ -31,22 +36,65 @@ final class MetricsSettings {
                                             + " /metrics has, over HTTP, as in"
                                             + " http://localhost:4318. OTEL_EXPORTER_OTLP_ENDPOINT"
                                             + " sets it, too.")
-                            .allowing(
-                                    LambdaValidator.with(
-                                            (name, value) -> checkEndpoint(name, (String) value),
-                                            () -> "http://host:port")),
+                            .allowing(ENDPOINT),
                     unset(
-                            "otel.exporter.otlp.headers",
-                            ConfigDef.Type.PASSWORD,
-                            "What the collector knows the sender by, as name=value,"
-                                    + "name=value."),
+                                    "otel.exporter.otlp.metrics.endpoint",
+                                    ConfigDef.Type.STRING,
+                                    "The complete URL for metrics, used as it is. Replaces otel.exporter.otlp.endpoint.")
+                            .allowing(ENDPOINT),
+                    unset(
+                            "otel.metrics.exporter",
+                            ConfigDef.Type.STRING,
+                            "A value that does not list otlp, such as none, turns the export off."),
                     ofInt(
                                     "otel.metric.export.interval",
                                     60_000,
                                     "How often the collector is sent metrics, in milliseconds.")
                             .allowing(Range.atLeast(1)));
 
+    static final List<Setting> ALL =
+            Stream.of(
+                            GENERAL,
+                            exporterOption(
+                                    "headers",
+                                    ConfigDef.Type.PASSWORD,
+                                    "HTTP headers for the collector, as name=value,name=value."),
+                            exporterOption(
+                                    "timeout",
+                                    ConfigDef.Type.STRING,
+                                    "The timeout for connecting to the collector and for its response, in milliseconds; 10000 if unset."),
+                            exporterOption(
+                                    "compression",
+                                    ConfigDef.Type.STRING,
+                                    "gzip or none; gzip if unset."),
+                            exporterOption(
+                                    "protocol",
+                                    ConfigDef.Type.STRING,
+                                    "Only http/protobuf is supported; another value is logged and ignored."),
+                            exporterOption(
+                                    "certificate",
+                                    ConfigDef.Type.STRING,
+                                    "A PEM file with the certificates to trust for an https endpoint."),
+                            exporterOption(
+                                    "client.certificate",
+                                    ConfigDef.Type.STRING,
+                                    "A PEM file with the certificate chain to present to the collector."),
+                            exporterOption(
+                                    "client.key",
+                                    ConfigDef.Type.STRING,
+                                    "A PEM file with the PKCS #8 key of that certificate."))
+                    .flatMap(List::stream)
+                    .toList();
+
     private MetricsSettings() {}
+
+    /// An option for all signals and its counterpart for metrics.
+    private static List<Setting> exporterOption(String option, ConfigDef.Type type, String doc) {
+        var general = "otel.exporter.otlp." + option;
+        return List.of(
+                unset(general, type, doc),
+                unset("otel.exporter.otlp.metrics." + option, type, "Replaces " + general + "."));
+    }
 
     private static void checkEndpoint(String name, String value) {
         if (value == null) {

@@ -3,6 +3,7 @@ package io.moldau.broker.logging;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
 
@@ -14,6 +15,8 @@ final class TextFormat implements EventFormat {
     private static final String OURS = "io.moldau.";
     private static final String DIM = "\033[2m";
     private static final String PLAIN = "\033[0m";
+
+    private static final Pattern CONTROL_BUT_LAYOUT = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
 
     private final boolean colour;
 
@@ -103,6 +106,7 @@ final class TextFormat implements EventFormat {
     static String stackTrace(Throwable failure) {
         StringWriter text = new StringWriter();
         failure.printStackTrace(new PrintWriter(text, true));
-        return text.toString();
+        // Exception messages may contain names that clients chose.
+        return CONTROL_BUT_LAYOUT.matcher(text.toString()).replaceAll("\ufffd");
     }
 }

@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
 import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 import org.slf4j.Logger;
@@ -32,6 +33,18 @@ public final class MetricsPush implements AutoCloseable {
 
     private boolean fails;
 
+    /// The partial successes of the current export, added up.
+    private final ExportMetricsPartialSuccess.Builder partial =
+            ExportMetricsPartialSuccess.newBuilder();
+
+    private Outcome reported = Outcome.ACCEPTED;
+
+    private enum Outcome {
+        ACCEPTED,
+        WARNED,
+        PARTLY_REJECTED
+    }
+
     private MetricsPush(NodeFigures node, Collector collector) {
         this.node = node;
         this.metrics = new Metrics(node);
@@ -52,6 +65,7 @@ public final class MetricsPush implements AutoCloseable {
     private void push() {
         try {
             collector.reach();
+            partial.clear();
             var families =
                     new OtlpFamilies(
                             resource(),
@@ -60,6 +74,7 @@ public final class MetricsPush implements AutoCloseable {
                             this::send);
             metrics.read(families);
             families.flush();
+            reportPartialSuccess();
             if (fails) {
                 LOGGER.atInfo()
                         .addKeyValue("endpoint", collector.address())
@@ -70,12 +85,38 @@ public final class MetricsPush implements AutoCloseable {
             if (!fails) {
                 LOGGER.atWarn()
                         .addKeyValue("endpoint", collector.address())
-                        .addKeyValue("why", failure.getMessage())
+                        .addKeyValue(
+                                "why",
+                                failure instanceof UncheckedIOException
+                                        ? failure.getCause()
+                                        : failure)
                         .log(
                                 "nobody takes the metrics that are sent; the next line comes when somebody does");
             }
             fails = true;
         }
+    }
+
+    /// Logs only a change of the outcome, since a collector rejects the same points at every
+    /// export.
+    private void reportPartialSuccess() {
+        var warned = partial.getErrorMessage().isEmpty() ? Outcome.ACCEPTED : Outcome.WARNED;
+        var outcome = partial.getRejectedDataPoints() > 0 ? Outcome.PARTLY_REJECTED : warned;
+        if (outcome == reported) {
+            return;
+        }
+        reported = outcome;
+        if (outcome == Outcome.ACCEPTED) {
+            LOGGER.atInfo()
+                    .addKeyValue("endpoint", collector.address())
+                    .log("the OTLP collector accepts all data points again");
+            return;
+        }
+        LOGGER.atWarn()
+                .addKeyValue("endpoint", collector.address())
+                .addKeyValue("rejectedDataPoints", partial.getRejectedDataPoints())
+                .addKeyValue("why", partial.getErrorMessage())
+                .log("the OTLP collector reported a partial success");
     }
 
     private static long nanos(long wallMs) {
@@ -95,7 +136,12 @@ public final class MetricsPush implements AutoCloseable {
 
     private void send(ExportMetricsServiceRequest some) {
         try {
-            collector.send(some);
+            var result = collector.send(some);
+            partial.setRejectedDataPoints(
+                    partial.getRejectedDataPoints() + result.getRejectedDataPoints());
+            if (!result.getErrorMessage().isEmpty()) {
+                partial.setErrorMessage(result.getErrorMessage());
+            }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure.getMessage(), failure);
         }

@@ -62,7 +62,8 @@ public final class Json {
                 case '\r' -> out.append("\\r");
                 case '\t' -> out.append("\\t");
                 default -> {
-                    if (c < ' ' || c == 0x7f || (Character.isSurrogate(c) && !isPair(text, i))) {
+                    if (ControlCharacters.contains(c)
+                            || (Character.isSurrogate(c) && !isPair(text, i))) {
                         out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
                     } else {
                         out.append(c);

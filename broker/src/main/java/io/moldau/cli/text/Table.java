@@ -109,16 +109,8 @@ public final class Table {
         };
     }
 
-    /// The text with a replacement for each control character: a terminal would obey them.
+    /// The text with a replacement for each control character.
     public static String printable(String text) {
-        return text.codePoints().anyMatch(Character::isISOControl)
-                ? text.codePoints()
-                        .map(point -> Character.isISOControl(point) ? '\ufffd' : point)
-                        .collect(
-                                StringBuilder::new,
-                                StringBuilder::appendCodePoint,
-                                StringBuilder::append)
-                        .toString()
-                : text;
+        return ControlCharacters.replace(text);
     }
 }

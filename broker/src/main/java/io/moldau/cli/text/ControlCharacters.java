@@ -1,0 +1,26 @@
+package io.moldau.cli.text;
+
+/// The characters that a terminal interprets instead of displaying them.
+public final class ControlCharacters {
+    public static final char REPLACEMENT = '\ufffd';
+
+    private ControlCharacters() {}
+
+    /// Whether `c` is a C0 or C1 control, a line or paragraph separator, or a bidirectional
+    /// embedding, override or isolate, which reorders the rest of the line.
+    public static boolean contains(int c) {
+        return Character.isISOControl(c)
+                || (c >= 0x2028 && c <= 0x202e)
+                || (c >= 0x2066 && c <= 0x2069);
+    }
+
+    /// Replaces each of them. The length of the text does not change.
+    public static String replace(String text) {
+        if (text.chars().noneMatch(ControlCharacters::contains)) {
+            return text;
+        }
+        var replaced = new StringBuilder(text.length());
+        text.chars().forEach(c -> replaced.append(contains(c) ? REPLACEMENT : (char) c));
+        return replaced.toString();
+    }
+}
