@@ -15,9 +15,10 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -294,7 +295,7 @@ public final class OffsetBlock {
         return bytes;
     }
 
-    String group() {
+    public String group() {
         return group;
     }
 
@@ -355,15 +356,20 @@ public final class OffsetBlock {
         }
     }
 
-    /// The partitions that have an offset in this block.
-    Set<PartitionId> partitions() {
-        var partitions = new HashSet<PartitionId>();
+    /// The offset of each partition in this block.
+    public Map<PartitionId, Long> offsets() {
+        var offsets = new HashMap<PartitionId, Long>();
         read((topicId, rows) -> {
             for (int row = 0; row < rows.count(); row++) {
-                partitions.add(new PartitionId(topicId, rows.partition(row)));
+                int partition = rows.partition(row);
+                offsets.put(new PartitionId(topicId, partition), rows.get(partition).offset());
             }
         });
-        return partitions;
+        return offsets;
+    }
+
+    Set<PartitionId> partitions() {
+        return offsets().keySet();
     }
 
     /// Returns a copy without the offsets of `removed`. Only for the block of a single commit.

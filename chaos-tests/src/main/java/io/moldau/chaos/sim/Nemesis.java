@@ -111,6 +111,7 @@ final class Nemesis {
             case UNCLEAN_ELECTION ->
                     cluster.metadata().submit(new ElectLeaders(ElectionType.UNCLEAN, null));
             case RECREATION -> recreate(luck);
+            case TOPIC_DELETION -> cluster.recreateShortLivedTopic(node.id());
             case MIN_ISR -> admin.changeMinIsr(luck);
             case RETENTION -> admin.changeRetention(luck);
             case REASSIGNMENT -> reassign(luck);
@@ -437,6 +438,7 @@ final class Nemesis {
         over = true;
         cluster.network().heal();
         cluster.metadata().heal();
+        cluster.deleteShortLivedTopic();
         for (var node : cluster.nodes()) {
             node.resume();
             node.isolated(false);

@@ -2,10 +2,12 @@ package io.moldau.chaos.sim;
 
 import io.moldau.broker.logging.Logging;
 import io.moldau.broker.logging.Threshold;
+import io.moldau.chaos.sim.client.CompetingCommitter;
 import io.moldau.chaos.sim.client.SimAdmin;
 import io.moldau.chaos.sim.client.SimProducer;
 import io.moldau.chaos.sim.client.SimReader;
 import io.moldau.chaos.sim.client.SimTransactor;
+import io.moldau.chaos.sim.client.TransactionDeadlines;
 import io.moldau.chaos.sim.client.TransactionJudge;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.group.SimGroups;
@@ -46,6 +48,7 @@ public final class Simulation {
                         "broker.replica",
                         "broker.partition",
                         "broker.storage",
+                        "broker.txn",
                         "broker.disk")) {
             Logging.setLevel("io.moldau." + quiet, Optional.of(Threshold.OFF));
         }
@@ -61,6 +64,8 @@ public final class Simulation {
     private final List<SimReader> readers = new ArrayList<>();
     private final List<SimTransactor> transactors = new ArrayList<>();
     private final TransactionJudge transactions;
+    private final TransactionDeadlines deadlines;
+    private final CompetingCommitter competitor;
 
     private Simulation(Mix mix, Rules rules, boolean tracing) {
         cluster = new SimCluster(mix, rules, tracing);
@@ -73,8 +78,10 @@ public final class Simulation {
             producers.add(new SimProducer(id, cluster));
         }
         transactions = new TransactionJudge(cluster);
+        deadlines = new TransactionDeadlines(cluster);
+        competitor = new CompetingCommitter(cluster);
         for (int id = 0; id < mix.transactors(); id++) {
-            transactors.add(new SimTransactor(id, cluster, transactions));
+            transactors.add(new SimTransactor(id, cluster, transactions, deadlines, competitor));
         }
         for (int id = 0; id < mix.readers(); id++) {
             readers.add(new SimReader(id, cluster));
@@ -128,10 +135,12 @@ public final class Simulation {
         timeline.runUntil(chaosMs);
         nemesis.heal();
         groups.heal();
+        deadlines.onHealed();
         timeline.note(11, 0, 0, 0, () -> "healed");
         timeline.runUntil(chaosMs + STEP_MS);
         producers.forEach(SimProducer::stop);
         transactors.forEach(SimTransactor::stop);
+        competitor.stop();
         String unfinished = "";
         for (long ms = chaosMs; ms < chaosMs + HEAL_MS && unfinished != null; ms += STEP_MS) {
             nemesis.repair();

@@ -1,5 +1,7 @@
 package io.moldau.chaos.sim.client;
 
+import static io.moldau.chaos.sim.world.Violation.unless;
+
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimTransactions;
 import io.moldau.chaos.sim.disk.Batches;
@@ -8,22 +10,24 @@ import io.moldau.chaos.sim.world.Fault;
 import io.moldau.chaos.sim.world.Luck;
 import io.moldau.chaos.sim.world.Mix;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// A transactional producer: a few batches for different partitions, then all of them or none. Each
 /// request is sent again until it is answered. Now and then it crashes, and its successor comes
-/// with the same name while what it has sent is still on its way.
+/// with the same name while what it has sent is still on its way. One that has a short time-out
+/// sometimes abandons its transaction, and continues only when the cluster has aborted it.
 public final class SimTransactor {
     private static final int TIMEOUT_MS = 300;
     private static final int BATCHES_MAX = 4;
+    private static final int DEFAULT_TRANSACTION_TIMEOUT_MS = 60_000;
 
     /// After these another producer has the name, or this one has lost its place.
     private static final Set<Errors> FATAL =
@@ -38,6 +42,13 @@ public final class SimTransactor {
     private final String name;
     private final SimCluster cluster;
     private final TransactionJudge judge;
+    private final TransactionDeadlines deadlines;
+    private final CompetingCommitter competitor;
+    private final int transactionTimeoutMs;
+
+    /// The probability that a batch goes to [Mix#SHORT_LIVED_TOPIC], while that exists.
+    private final double shortLivedShare;
+
     private final Luck luck;
     private final Luck offsetLuck;
     private final MovedOffsets offsets;
@@ -47,11 +58,20 @@ public final class SimTransactor {
     private int transaction;
     private int batchesLeft;
     private boolean movesOffsets;
+    private boolean movesSharedOffsets;
+    private boolean hasAcknowledgedBatch;
     private int attempt;
     private boolean stopped;
     private boolean done;
 
-    public SimTransactor(int id, SimCluster cluster, TransactionJudge judge) {
+    public SimTransactor(
+            int id,
+            SimCluster cluster,
+            TransactionJudge judge,
+            TransactionDeadlines deadlines,
+            CompetingCommitter competitor) {
+        this.deadlines = deadlines;
+        this.competitor = competitor;
         this.id = id;
         this.name = "transactor-" + id;
         this.cluster = cluster;
@@ -59,6 +79,9 @@ public final class SimTransactor {
         luck = new Luck(cluster.mix().seed(), 900 + id);
         offsetLuck = new Luck(cluster.mix().seed(), 950 + id);
         offsets = new MovedOffsets("moved-by-" + id, judge);
+        transactionTimeoutMs =
+                luck.chance(0.5) ? DEFAULT_TRANSACTION_TIMEOUT_MS : (int) luck.between(100, 1_000);
+        shortLivedShare = luck.below(3) / 2.0;
         sequences = new int[cluster.mix().partitions()];
         begin();
     }
@@ -74,7 +97,7 @@ public final class SimTransactor {
     private void begin() {
         producer = null;
         this.<Outcome>ask(
-                (node, reply) -> node.begin(name, null, reply),
+                (node, reply) -> node.begin(name, transactionTimeoutMs, reply),
                 outcome -> {
                     if (outcome instanceof Outcome.ProducerBegun(var begun)) {
                         next(begun);
@@ -93,9 +116,12 @@ public final class SimTransactor {
             Arrays.fill(sequences, 0);
         }
         producer = now;
+        deadlines.onInitialized(now, transactionTimeoutMs);
+        hasAcknowledgedBatch = false;
         transaction = judge.begun();
         batchesLeft = 1 + luck.below(BATCHES_MAX);
         movesOffsets = !cluster.mix().expiresOffsets() && offsetLuck.chance(0.4);
+        movesSharedOffsets = competitor.isActive() && offsetLuck.chance(0.4);
         later(this::send);
     }
 
@@ -114,18 +140,18 @@ public final class SimTransactor {
                 });
     }
 
-    private void moveOffsets(long offset) {
+    private void moveOffsets(String group, long offset, Runnable then) {
         var now = producer;
         this.<Outcome>ask(
-                (node, reply) -> node.moveOffsets(name, now, offsets.group(), offset, reply),
+                (node, reply) -> node.moveOffsets(name, now, group, offset, reply),
                 outcome -> {
                     switch (outcome) {
-                        case Outcome.Accepted _ -> onMoved();
+                        case Outcome.Accepted _ -> then.run();
                         case Outcome.Refused(var error, _) when FATAL.contains(error) -> {
                             judge.gaveUp(transaction);
                             begin();
                         }
-                        case null, default -> later(() -> moveOffsets(offset));
+                        case null, default -> later(() -> moveOffsets(group, offset, then));
                     }
                 });
     }
@@ -152,7 +178,17 @@ public final class SimTransactor {
     private void send() {
         if (movesOffsets && offsetLuck.chance(0.5)) {
             movesOffsets = false;
-            moveOffsets(offsets.next(transaction));
+            moveOffsets(offsets.group(), offsets.next(transaction), this::onMoved);
+            return;
+        }
+        if (movesSharedOffsets && offsetLuck.chance(0.5)) {
+            movesSharedOffsets = false;
+            moveOffsets(OffsetOrderChecker.GROUP, competitor.nextOffset(), () -> later(this::send));
+            return;
+        }
+        if (transactionTimeoutMs < DEFAULT_TRANSACTION_TIMEOUT_MS
+                && luck.chance(stopped ? 0.3 : 0.03)) {
+            abandon();
             return;
         }
         if (batchesLeft-- == 0) {
@@ -165,38 +201,89 @@ public final class SimTransactor {
             begin();
             return;
         }
-        int partition = luck.below(sequences.length);
+        var shortLived = cluster.metadata().newest().topic(Mix.SHORT_LIVED_TOPIC);
+        if (shortLived != null && luck.chance(shortLivedShare)) {
+            // Always the transaction's first batch there: another one is taken for a retry.
+            append(new PartitionId(shortLived.id(), 0), Records.of(200 + id, 0, 1, true), 0);
+        } else {
+            int partition = luck.below(sequences.length);
+            int sequence = sequences[partition];
+            append(idOf(partition), nextBatch(partition), sequence);
+        }
+    }
+
+    private PartitionId idOf(int partition) {
+        return new PartitionId(cluster.metadata().newest().topic(Mix.TOPIC).id(), partition);
+    }
+
+    /// Returns the first record of a new batch.
+    private long nextBatch(int partition) {
         long first = Records.of(200 + id, 0, records + 1, true);
         int count = Batches.countFrom(first);
         records += count;
         for (int i = 0; i < count; i++) {
             judge.sent(transaction, partition, first + i);
         }
-        int sequence = sequences[partition];
         sequences[partition] += count;
-        append(partition, first, sequence);
+        return first;
     }
 
-    private void append(int partition, long first, int sequence) {
+    /// At feature level 4 the last batch may reach a leader of the previous release.
+    private void abandon() {
+        judge.gaveUp(transaction);
+        int partition = luck.below(sequences.length);
+        int leader = cluster.partition(partition).leader();
+        if (cluster.mix().startsAtLevel4() && leader > 0 && sequences[partition] == 0) {
+            var now = producer;
+            long first = nextBatch(partition);
+            to(
+                    leader,
+                    node ->
+                            node.appendAsLevel4(
+                                    now,
+                                    idOf(partition),
+                                    Batches.inTransaction(
+                                            first, now.producerId(), now.epoch(), 0)));
+        }
+        awaitAbort();
+    }
+
+    private void awaitAbort() {
+        cluster.timeline()
+                .in(
+                        TIMEOUT_MS,
+                        () -> {
+                            if (deadlines.hasEnded(producer)) {
+                                begin();
+                            } else {
+                                awaitAbort();
+                            }
+                        });
+    }
+
+    private void append(PartitionId partition, long first, int sequence) {
+        var topic = cluster.metadata().newest().topic(partition.topicId());
+        if (topic == null) {
+            later(this::send);
+            return;
+        }
         var now = producer;
         int number = ++attempt;
-        int leader = cluster.partition(partition).leader();
+        int leader = topic.partitions().get(partition.partition()).leader();
         int node = leader < 0 || luck.chance(0.1) ? anyNode() : leader;
+        Consumer<Errors> reply =
+                error -> back(() -> onAppended(number, partition, first, sequence, error));
         to(
                 node,
                 transactions ->
                         transactions.append(
                                 name,
                                 now,
-                                new TopicPartition(Mix.TOPIC, partition),
+                                partition,
                                 Batches.inTransaction(
                                         first, now.producerId(), now.epoch(), sequence),
                                 TIMEOUT_MS,
-                                error ->
-                                        back(() ->
-                                                onAppended(
-                                                        number, partition, first, sequence,
-                                                        error))));
+                                reply));
         cluster.timeline()
                 .in(
                         luck.between(TIMEOUT_MS, 2 * TIMEOUT_MS),
@@ -207,12 +294,15 @@ public final class SimTransactor {
                         });
     }
 
-    private void onAppended(int number, int partition, long first, int sequence, Errors error) {
+    private void onAppended(
+            int number, PartitionId partition, long first, int sequence, Errors error) {
         if (number != attempt) {
             return;
         }
         attempt++;
         if (error == Errors.NONE) {
+            hasAcknowledgedBatch = true;
+            deadlines.onAcknowledged(producer, partition);
             later(this::send);
         } else if (FATAL.contains(error)) {
             judge.gaveUp(transaction);
@@ -236,7 +326,13 @@ public final class SimTransactor {
                             }
                             goOn(next);
                         }
-                        case Outcome.Refused(var error, _) when FATAL.contains(error) -> begin();
+                        case Outcome.Refused(var error, _) when FATAL.contains(error) -> {
+                            unless(
+                                    error != Errors.INVALID_TXN_STATE || !hasAcknowledgedBatch,
+                                    "%s cannot end its transaction, although a batch was acknowledged",
+                                    name);
+                            begin();
+                        }
                         case null, default -> later(() -> end(commits));
                     }
                 });

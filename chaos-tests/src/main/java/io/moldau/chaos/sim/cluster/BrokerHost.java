@@ -5,6 +5,7 @@ import io.moldau.chaos.sim.disk.NodeDisk;
 import io.moldau.chaos.sim.judge.ReplicaView;
 import io.moldau.chaos.sim.metadata.Member;
 import io.moldau.chaos.sim.network.Peer;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.Outcome;
 import java.util.function.Consumer;
@@ -21,6 +22,9 @@ interface BrokerHost extends Peer, Member {
 
     /// Negative until this life is registered.
     long nodeEpoch();
+
+    /// The metadata that the node has applied.
+    ClusterImage image();
 
     /// Committed offsets, of all that it has applied.
     CommittedOffsets offsets();

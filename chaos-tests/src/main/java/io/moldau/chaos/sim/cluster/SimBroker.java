@@ -17,6 +17,7 @@ import io.moldau.broker.partition.Replication;
 import io.moldau.broker.replication.ReplicaCores;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogStore;
+import io.moldau.broker.txn.TransactionLimits;
 import io.moldau.chaos.sim.network.SimWire;
 import io.moldau.chaos.sim.world.Fault;
 import io.moldau.chaos.sim.world.Luck;
@@ -102,8 +103,10 @@ public final class SimBroker implements ClusterAccess {
                 new SimTransactions(
                         partitions,
                         world.rules().transactionStore(new Metadata()),
+                        TransactionLimits.read(DEFAULTS::getLong),
                         shards.all().getFirst(),
                         clock,
+                        () -> node.image().appliedIndex(),
                         this::drive);
         findPartitions();
         drive();
@@ -341,7 +344,7 @@ public final class SimBroker implements ClusterAccess {
         } else if (luck.chance(0.05)) {
             directory.checkpointHighWatermarks();
             directory.sweep();
-        } else if (luck.chance(0.05)) {
+        } else if (luck.chance(0.05) && world.mix().maintainsLogsOften()) {
             maintain();
         }
     }

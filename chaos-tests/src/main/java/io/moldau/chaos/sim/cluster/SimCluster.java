@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /// Everything there is in one simulation.
@@ -41,6 +42,7 @@ public final class SimCluster {
     public static final String MIN_ISR = "min.insync.replicas";
     private static final Uuid FIRST_TOPIC_ID = new Uuid(7, 7);
     private static final Uuid GROUPS_TOPIC_ID = new Uuid(8, 8);
+    private static final Uuid TRANSACTIONS_TOPIC_ID = new Uuid(9, 9);
 
     private final World world;
     private final Mix mix;
@@ -109,7 +111,7 @@ public final class SimCluster {
                             List.of(),
                             SimNode.addressOf(id),
                             SimNode.rackOf(id),
-                            ClusterImage.FEATURE_LEVEL,
+                            mix.startsAtLevel4() ? 4 : ClusterImage.FEATURE_LEVEL,
                             -1,
                             true);
             commands.add(register);
@@ -131,7 +133,36 @@ public final class SimCluster {
         if (mix.groups() > 0) {
             commands.add(groupsCreation(mix));
         }
+        if (mix.hasTransactionsTopic()) {
+            commands.add(
+                    withOneReplica(
+                            Topic.TRANSACTION_STATE_TOPIC_NAME,
+                            TRANSACTIONS_TOPIC_ID,
+                            1 + luck.below(mix.nodes())));
+        }
         return commands;
+    }
+
+    private static CreateTopic withOneReplica(String name, Uuid id, int nodeId) {
+        return new CreateTopic(
+                name, id, -1, (short) -1, List.of(List.of(nodeId)), Map.of(MIN_ISR, "1"), 1);
+    }
+
+    /// Deletes [Mix#SHORT_LIVED_TOPIC] and creates it on the given node.
+    public void recreateShortLivedTopic(int nodeId) {
+        if (mix.transactors() > 0) {
+            deleteShortLivedTopic();
+            metadata.decide(
+                    withOneReplica(
+                            Mix.SHORT_LIVED_TOPIC, new Uuid(10, metadata.newestIndex()), nodeId));
+        }
+    }
+
+    public void deleteShortLivedTopic() {
+        var topic = metadata.newest().topic(Mix.SHORT_LIVED_TOPIC);
+        if (topic != null) {
+            metadata.decide(new DeleteTopic(topic.id()));
+        }
     }
 
     /// Its leaders are the groups' coordinators. It is as safe as the other one, or a lost disk

@@ -9,6 +9,7 @@ import io.moldau.broker.txn.TransactionGate;
 import io.moldau.broker.txn.TransactionLimits;
 import io.moldau.chaos.sim.world.Mix;
 import io.moldau.env.Clock;
+import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
@@ -25,37 +26,38 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// What a node does for transactional producers: production's coordinator and gate, over simulated
 /// partitions and metadata.
 public final class SimTransactions {
-    private static final long NEVER_MS = 1_000_000_000;
-    private static final TransactionLimits LIMITS =
-            new TransactionLimits(NEVER_MS, NEVER_MS, NEVER_MS, NEVER_MS);
-
     private final Partitions partitions;
     private final MetadataStore metadata;
     private final Clock clock;
     private final TransactionCoordinator coordinator;
     private final TransactionGate gate;
+    private final LongSupplier applied;
     private final Runnable drive;
 
+    /// @param applied the index up to which the node has applied the metadata log
     /// @param drive runs what is due on the node
     SimTransactions(
             Partitions partitions,
             MetadataStore metadata,
+            TransactionLimits limits,
             Shard shard,
             Clock clock,
+            LongSupplier applied,
             Runnable drive) {
+        this.applied = applied;
         this.partitions = partitions;
         this.metadata = metadata;
         this.clock = clock;
         this.drive = drive;
-        coordinator = new TransactionCoordinator(metadata, partitions, () -> LIMITS, shard, clock);
+        coordinator = new TransactionCoordinator(metadata, partitions, () -> limits, shard, clock);
         gate = new TransactionGate(coordinator);
         coordinator.start();
     }
@@ -64,11 +66,15 @@ public final class SimTransactions {
         coordinator.published(before, after);
     }
 
-    public void begin(
-            String transactionalId,
-            @Nullable ProducerEpoch known,
-            Consumer<@Nullable Outcome> reply) {
-        tell(coordinator.begin(transactionalId, 60_000, known), reply);
+    public void begin(String transactionalId, int timeoutMs, Consumer<@Nullable Outcome> reply) {
+        tell(coordinator.begin(transactionalId, timeoutMs, null), reply);
+    }
+
+    /// Whether this node's `ListTransactions` response has the id with an open transaction.
+    public boolean listsAsOpen(String transactionalId) {
+        return coordinator.mine().stream()
+                .anyMatch(known ->
+                        known.transactionalId().equals(transactionalId) && known.open() != null);
     }
 
     public void end(
@@ -118,7 +124,8 @@ public final class SimTransactions {
     ///
     /// @param offsets one for each partition, -1 where there is none
     /// @param unstable whether an open transaction is to commit others
-    public record Found(List<Long> offsets, boolean unstable) {}
+    /// @param index up to which the node had applied the metadata log
+    public record Found(List<Long> offsets, boolean unstable, long index) {}
 
     /// As the handler of `OffsetFetch` does it.
     public void findOffsets(String group, Consumer<Found> reply) {
@@ -134,7 +141,7 @@ public final class SimTransactions {
                                             .map(found -> found == null ? -1L : found.offset())
                                             .toList();
                             boolean unstable = !image.transactions().unstable(group).isEmpty();
-                            reply.accept(new Found(offsets, unstable));
+                            reply.accept(new Found(offsets, unstable, applied.getAsLong()));
                         });
         drive.run();
     }
@@ -149,17 +156,15 @@ public final class SimTransactions {
     public void append(
             String transactionalId,
             ProducerEpoch producer,
-            TopicPartition name,
+            PartitionId id,
             ByteBuffer batch,
             int timeoutMs,
             Consumer<Errors> reply) {
-        var lookup = partitions.leading(name, -1);
+        var lookup = partitions.leading(id.topicId(), id.partition(), -1);
         if (lookup instanceof Lookup.NotHere(var error, _, _)) {
             reply.accept(error);
             return;
         }
-        var partition = ((Lookup.Found) lookup).partition();
-        var id = new PartitionId(partition.topicId(), name.partition());
         var _ =
                 gate.enter(
                                 transactionalId,
@@ -174,6 +179,28 @@ public final class SimTransactions {
                                                 : CompletableFuture.completedFuture(error))
                         .thenAccept(reply);
         drive.run();
+    }
+
+    /// Appends the first batch of a transaction without a command if the partition is expected, as
+    /// the release of feature level 4 does. There is no response.
+    public void appendAsLevel4(ProducerEpoch producer, PartitionId id, ByteBuffer batch) {
+        var image = partitions.image();
+        if (image.featureLevel() == 4
+                && image.transactions().expects(producer, id)
+                && partitions.leading(id.topicId(), id.partition(), -1)
+                        instanceof Lookup.Found(var partition)
+                && partition.replica().leads()) {
+            var _ =
+                    partition.<@Nullable AppendResult>ask(
+                            log ->
+                                    log.transactions().openEpochOf(producer.producerId()) < 0
+                                            ? partition
+                                                    .replica()
+                                                    .append(batch, AppendMode.TRANSACTION)
+                                            : null,
+                            null);
+            drive.run();
+        }
     }
 
     private static CompletableFuture<Errors> append(AppendJob.Item item, int timeoutMs) {

@@ -74,10 +74,11 @@ final class GroupJudge implements DecisionListener {
             onCommit(commit, before);
         } else if (command instanceof SaveGroup(var group, _)) {
             onSave(group, before.group(group.groupId()));
-        } else if (command instanceof DeleteOffsets(var group, var topics, _)) {
+        } else if (command instanceof DeleteOffsets(var group, var topics, _)
+                && ledgers.containsKey(group)) {
             checkEmpty(group, before);
             topics.forEach(topic -> topic.partitions().forEach(ledgers.get(group)::forget));
-        } else if (command instanceof DeleteGroup(var group, _)) {
+        } else if (command instanceof DeleteGroup(var group, _) && ledgers.containsKey(group)) {
             checkEmpty(group, before);
             ledgers.get(group).forgetAll();
             ledgers.get(group).owners.clear();

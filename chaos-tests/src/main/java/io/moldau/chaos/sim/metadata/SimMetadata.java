@@ -39,7 +39,7 @@ public final class SimMetadata {
 
     private final List<Member> members = new ArrayList<>();
     private BiConsumer<ClusterImage, MetadataCommand> judge = (_, _) -> {};
-    private DecisionListener listener = (_, _, _) -> {};
+    private final List<DecisionListener> listeners = new ArrayList<>();
     private boolean healed;
 
     /// Hears of every command once it is decided.
@@ -68,7 +68,7 @@ public final class SimMetadata {
     }
 
     public void listen(DecisionListener decisionListener) {
-        listener = decisionListener;
+        listeners.add(decisionListener);
     }
 
     public ClusterImage newest() {
@@ -178,7 +178,10 @@ public final class SimMetadata {
                 command.getClass().getSimpleName().hashCode(),
                 0,
                 () -> "decided %s: %s".formatted(command, decision.outcome()));
-        boolean isOfGroups = decision.outcome() instanceof Outcome.Accepted && isOfGroups(command);
+        boolean isOfGroups =
+                decision.outcome() instanceof Outcome.Accepted
+                        && isOfGroups(command)
+                        && decision.image().transactions().equals(before.transactions());
         if (isOfGroups || decision.image().differsFrom(before)) {
             commands.add(command);
             images.add(decision.image().at(images.size()));
@@ -188,7 +191,7 @@ public final class SimMetadata {
             }
             spread(newestIndex());
         }
-        listener.onDecided(command, decision.outcome(), before);
+        listeners.forEach(listener -> listener.onDecided(command, decision.outcome(), before));
         return decision.outcome();
     }
 

@@ -74,5 +74,7 @@ public enum Fault {
     /// A member says that it leaves, and comes back.
     MEMBER_LEAVE,
     /// How long and how much logs keep changes, for the topic, the cluster and single nodes.
-    RETENTION
+    RETENTION,
+    /// A second topic that transactions write to is deleted and created again.
+    TOPIC_DELETION
 }

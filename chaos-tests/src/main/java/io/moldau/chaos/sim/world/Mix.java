@@ -32,6 +32,9 @@ public record Mix(
     /// The topic that is written, read and moved about.
     public static final String TOPIC = "orders";
 
+    /// The topic of [Fault#TOPIC_DELETION]. It has one replica, and its records are not checked.
+    public static final String SHORT_LIVED_TOPIC = "short-lived";
+
     public static final String GROUPS_TOPIC = "__consumer_offsets";
 
     private static final long TICK_MS = 50;
@@ -126,6 +129,24 @@ public record Mix(
     public int transactors() {
         var luck = new Luck(seed, 14);
         return forgetsProducers() || luck.chance(0.2) ? 0 : 1 + luck.below(3);
+    }
+
+    /// Whether the nodes first register as the release of feature level 4. Each restarts with
+    /// today's level, and the cluster follows once all have.
+    public boolean startsAtLevel4() {
+        return transactors() > 0 && new Luck(seed, 31).chance(0.25);
+    }
+
+    /// Whether `__transaction_state` exists. It has one replica, so it is sometimes without a
+    /// leader.
+    public boolean hasTransactionsTopic() {
+        return transactors() > 0 && new Luck(seed, 32).chance(0.5);
+    }
+
+    /// Whether log maintenance runs about once a second. Otherwise it has its default interval,
+    /// which is longer than a seed, so that no deadline is met only because of it.
+    public boolean maintainsLogsOften() {
+        return transactors() == 0 || new Luck(seed, 33).chance(0.3);
     }
 
     /// Whether the members of that group speak the protocol of KIP-848, and not the classic one.

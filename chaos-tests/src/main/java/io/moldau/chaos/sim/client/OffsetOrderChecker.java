@@ -1,0 +1,111 @@
+package io.moldau.chaos.sim.client;
+
+import static io.moldau.chaos.sim.world.Violation.unless;
+
+import io.moldau.chaos.sim.cluster.SimTransactions.Found;
+import io.moldau.chaos.sim.metadata.SimMetadata;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.CommitBlock;
+import io.moldau.metadata.MetadataCommand.CommitInTransaction;
+import io.moldau.metadata.MetadataCommand.DeleteGroup;
+import io.moldau.metadata.MetadataCommand.DeleteOffsets;
+import io.moldau.metadata.MetadataCommand.EndTransaction;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.ProducerEpoch;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// Checks the offsets of [#GROUP], which all transactional producers and [CompetingCommitter]
+/// write.
+///
+/// The model is Kafka's: every write has a position in the log, a transactional write counts once
+/// its transaction has committed, and of the writes that count the one with the highest position
+/// gives the value.
+final class OffsetOrderChecker {
+    static final String GROUP = "shared";
+
+    private static final long NONE = -1;
+
+    private record Write(long position, long offset) {}
+
+    private final SimMetadata metadata;
+    private final List<Write> latest;
+    private final Map<ProducerEpoch, List<Pending>> pending = new HashMap<>();
+    private final NavigableMap<Long, List<Long>> expectedByIndex = new TreeMap<>();
+    private long position;
+
+    private record Pending(int partition, Write write) {}
+
+    OffsetOrderChecker(SimMetadata metadata, int partitions) {
+        this.metadata = metadata;
+        latest = new ArrayList<>(Collections.nCopies(partitions, new Write(0, NONE)));
+        remember();
+        metadata.listen(this::onDecided);
+    }
+
+    private void onDecided(MetadataCommand command, Outcome outcome, ClusterImage before) {
+        if (outcome instanceof Outcome.Refused) {
+            return;
+        }
+        position++;
+        switch (command) {
+            case CommitBlock(var block) when block.group().equals(GROUP) ->
+                    block.offsets()
+                            .forEach((id, offset) ->
+                                    write(id.partition(), new Write(position, offset)));
+            case CommitInTransaction commit when commit.offsets().group().equals(GROUP) -> {
+                var writes = pending.computeIfAbsent(commit.producer(), _ -> new ArrayList<>());
+                commit.offsets()
+                        .offsets()
+                        .forEach((id, offset) ->
+                                writes.add(
+                                        new Pending(id.partition(), new Write(position, offset))));
+            }
+            case EndTransaction end -> {
+                var writes = pending.remove(end.producer());
+                if (writes != null && end.isCommit()) {
+                    writes.forEach(each -> write(each.partition(), each.write()));
+                }
+            }
+            case DeleteOffsets(var group, var topics, _) when group.equals(GROUP) ->
+                    topics.getFirst().partitions().forEach(this::delete);
+            case DeleteGroup(var group, _) when group.equals(GROUP) ->
+                    IntStream.range(0, latest.size()).forEach(this::delete);
+            default -> {}
+        }
+    }
+
+    private void delete(int partition) {
+        write(partition, new Write(position, NONE));
+    }
+
+    private void write(int partition, Write write) {
+        if (write.position() > latest.get(partition).position()) {
+            latest.set(partition, write);
+            remember();
+        }
+    }
+
+    private void remember() {
+        expectedByIndex.put(
+                (long) metadata.newestIndex(), latest.stream().map(Write::offset).toList());
+    }
+
+    void onFound(Found found) {
+        var expected = expectedByIndex.floorEntry(found.index()).getValue();
+        unless(
+                found.offsets().equals(expected),
+                "group %s has the offsets %s at index %s, but the last writes are %s",
+                GROUP,
+                found.offsets(),
+                found.index(),
+                expected);
+    }
+}
