@@ -32,6 +32,14 @@ final class Markers {
     /// So that many transactions share a command, where nobody waits for it.
     private static final long TOLD_TOGETHER_MS = 50;
 
+    /// While markers keep being written, the command is postponed up to this many times: each entry
+    /// of the quorum's log delays the commands that producers wait for.
+    private static final int POSTPONEMENTS_MAX = 4;
+
+    /// The command is not postponed for this many markers. A producer must wait once 100 of its
+    /// transactions have unreported markers.
+    private static final int POSTPONED_MARKERS_MAX = 32;
+
     private final Partitions partitions;
     private final MetadataStore metadata;
     private final Strand strand;
@@ -101,13 +109,25 @@ final class Markers {
 
     private void tellLater() {
         if (toBeTold.compareAndSet(false, true)) {
-            strand.schedule(
-                    TOLD_TOGETHER_MS,
-                    () -> {
+            tellAfterPause(0);
+        }
+    }
+
+    private void tellAfterPause(int postponements) {
+        int before = written.size();
+        strand.schedule(
+                TOLD_TOGETHER_MS,
+                () -> {
+                    int count = written.size();
+                    if (count > before
+                            && count < POSTPONED_MARKERS_MAX
+                            && postponements < POSTPONEMENTS_MAX) {
+                        tellAfterPause(postponements + 1);
+                    } else {
                         toBeTold.set(false);
                         tell();
-                    });
-        }
+                    }
+                });
     }
 
     /// A producer that ended its transaction and has an epoch for the next one does not wait for

@@ -171,6 +171,13 @@ public final class TransactionCoordinator implements ImageListener {
         return partitions.image().transactions().includes(producer, wanted);
     }
 
+    /// Whether the producer id belongs to a different transactional id. A request is authorized for
+    /// the id that it names, so it must not write in the transaction of another one.
+    boolean hasAnotherId(ProducerEpoch producer, String transactionalId) {
+        var owner = partitions.image().transactions().ofProducer(producer.producerId());
+        return owner != null && !owner.transactionalId().equals(transactionalId);
+    }
+
     /// Completes once this node knows all that was acknowledged to anyone.
     public CompletableFuture<?> barrier() {
         return metadata.barrier();

@@ -37,7 +37,7 @@ public final class TransactionGate {
             boolean joins,
             Function<Errors, CompletableFuture<T>> pass) {
         var before = last.get(producer.producerId());
-        if (before == null && transactions.includes(producer, partitions)) {
+        if (before == null && isAdmitted(transactionalId, producer, partitions)) {
             return pass.apply(Errors.NONE);
         }
         var passed =
@@ -60,12 +60,23 @@ public final class TransactionGate {
             ProducerEpoch producer,
             List<PartitionId> partitions,
             boolean joins) {
-        if (transactions.includes(producer, partitions)) {
+        if (isAdmitted(transactionalId, producer, partitions)) {
             return CompletableFuture.completedFuture(Errors.NONE);
         }
         return joins
                 ? join(transactionalId, producer, partitions)
-                : transactions.barrier().thenApply(_ -> Errors.NONE);
+                : transactions
+                        .barrier()
+                        .thenApply(_ ->
+                                transactions.hasAnotherId(producer, transactionalId)
+                                        ? Errors.INVALID_PRODUCER_ID_MAPPING
+                                        : Errors.NONE);
+    }
+
+    private boolean isAdmitted(
+            String transactionalId, ProducerEpoch producer, List<PartitionId> partitions) {
+        return transactions.includes(producer, partitions)
+                && !transactions.hasAnotherId(producer, transactionalId);
     }
 
     private CompletableFuture<Errors> join(

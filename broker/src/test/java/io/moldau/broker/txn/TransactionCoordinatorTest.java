@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +90,34 @@ class TransactionCoordinatorTest {
 
             // then
             assertThat(openOnEntry.join()).isNotNull();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rejectsABatchWhoseProducerIdBelongsToAnotherTransactionalId(
+            boolean joins, @TempDir Path folder) {
+        // given
+        try (var rig = new TransactionRig(folder)) {
+            var partitions = List.of(new PartitionId(rig.store.withTopic("t", 1), 0));
+            rig.transactions.begin("mine", 60_000, null).join();
+            var theirs =
+                    ((ProducerBegun) rig.transactions.begin("theirs", 60_000, null).join())
+                            .producer();
+            rig.transactions.join("theirs", theirs, partitions, List.of()).join();
+
+            // when
+            var error =
+                    new TransactionGate(rig.transactions)
+                            .enter(
+                                    "mine",
+                                    theirs,
+                                    partitions,
+                                    joins,
+                                    CompletableFuture::completedFuture);
+
+            // then
+            assertThat(error.join()).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
         }
     }
 

@@ -29,7 +29,7 @@ class UpgradeIT {
     private static final Duration RECOVERS = Duration.ofMinutes(2);
 
     @ParameterizedTest(name = "from the {0} release")
-    @EnumSource(names = {"FIRST", "LAST"}) // For WITH_USERS see PortBetweenNodesIT.
+    @EnumSource
     void failsNoSendAndMovesNoPartitionOfAGroup(Release release) throws Exception {
         // given
         var versions = ReleasedVersion.beside("upgrade-" + release, release);

@@ -11,6 +11,7 @@ class PlantedBugTest {
     /// Whoever rewrites the line has to plant the bug anew.
     @ParameterizedTest
     @FieldSource("io.moldau.chaos.drill.PlantedBug#ALL")
+    @FieldSource("io.moldau.chaos.drill.PlantedTransactionBugs#ALL")
     void canStillBePlanted(PlantedBug bug) throws IOException {
         assertThat(bug.changedText(Acceptance.checkout())).contains(bug.wrong());
     }

@@ -10,6 +10,11 @@ import java.util.zip.ZipInputStream;
 /// two groups and some settings. `stopped` was stopped in order and has a snapshot of the metadata;
 /// the process of `killed` was killed. Commit 77afbc7 wrote `transactions`: one committed, one
 /// aborted and one committed again, all by `cashier`, and one that `gone` has left open.
+///
+/// Commit 45460381 wrote `level-4`, and was killed. It has an open transaction of `gone` with a
+/// record and an offset of group `pending`. Then `clerk` sends offset 10 for group `ledger`, 20 is
+/// committed, and `clerk` commits. `cashier` commits `paid 1` and starts a second transaction, with
+/// a time-out of 2 s, that only the partition's log has.
 public final class ReleasedData {
     private ReleasedData() {}
 

@@ -1,6 +1,7 @@
 package io.moldau.chaos.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.Acceptance;
 import io.moldau.chaos.run.BrokerProcess;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -92,6 +94,33 @@ class ReleasedDataIT {
             assertThat(offsets(admin, "ledger"))
                     .containsExactly(Map.entry(PAYMENTS_0, new OffsetAndMetadata(1, "one")));
         }
+    }
+
+    @Test
+    void aTransactionThatLevel4StartedWithoutACommandTimesOut() throws Exception {
+        // given
+        var launch = Acceptance.launch("released-level-4");
+        ReleasedData.unpack("level-4", launch.home().resolve("data"));
+
+        // when
+        try (var broker = BrokerProcess.start(launch);
+                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+
+            // then
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> stateOf("cashier", admin) == TransactionState.COMPLETE_ABORT);
+            payOnce(broker);
+            assertThat(readCommitted(broker, "paid 4"))
+                    .containsExactlyInAnyOrder("paid 1", "paid 4");
+            assertThat(offsets(admin, "pending")).isEmpty();
+            // The log is replayed with the outcomes of its own level.
+            assertThat(offsets(admin, "ledger"))
+                    .containsExactly(Map.entry(PAYMENTS_0, new OffsetAndMetadata(10)));
+        }
+    }
+
+    private static TransactionState stateOf(String id, Admin admin) throws Exception {
+        return admin.describeTransactions(List.of(id)).description(id).get().state();
     }
 
     /// Whoever takes the transactional id ends what is open under it.
