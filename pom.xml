@@ -302,6 +302,7 @@
                   <moldau.differential.operations>200000</moldau.differential.operations>
                   <moldau.fuzz.minutes>60</moldau.fuzz.minutes>
                   <moldau.fuzz.corpus>${night.corpus}</moldau.fuzz.corpus>
+                  <moldau.limits.full>true</moldau.limits.full>
                   <moldau.kill.rounds>50</moldau.kill.rounds>
                   <moldau.streams.records>100000</moldau.streams.records>
                   <moldau.spring.records>100000</moldau.spring.records>

@@ -73,7 +73,7 @@ public final class DeleteTopicsHandler
         asked.forEach((topic, times) -> answers.add(delete(topic, times, asked, image, quota)));
         return Futures.inOrder(answers)
                 .thenApply(results -> {
-                    var response = new DeleteTopicsResponseData();
+                    var response = responseFor(results.size());
                     results.forEach(response.responses()::add);
                     return response;
                 });
@@ -173,12 +173,18 @@ public final class DeleteTopicsHandler
     @Override
     public DeleteTopicsResponseData errorResponse(
             DeleteTopicsRequestData request, Errors error, String message) {
-        var response = new DeleteTopicsResponseData();
+        var response = responseFor(request.topics().size() + request.topicNames().size());
         for (boolean byState : List.of(true, false)) {
             asked(request, byState)
                     .keySet()
                     .forEach(named -> response.responses().add(refused(named, error, message)));
         }
         return response;
+    }
+
+    /// Unknown topic ids all have a null name, and growing a table of equal keys takes cubic time.
+    private static DeleteTopicsResponseData responseFor(int topics) {
+        return new DeleteTopicsResponseData()
+                .setResponses(new DeleteTopicsResponseData.DeletableTopicResultCollection(topics));
     }
 }

@@ -6,6 +6,7 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,10 @@ import org.apache.kafka.common.protocol.Errors;
 public final class MetadataHandler
         implements RequestHandler<MetadataRequestData, MetadataResponseData> {
     private static final short TOPIC_ID_VERSION = 12;
+
+    /// The most topics without a name of their own in one response; clients treat the rest as
+    /// unknown. The response is a hash table by name, in which equal keys take cubic time.
+    private static final int UNNAMED_TOPICS_MAX = 500;
 
     /// Longest that an answer waits for topics to be created. Clients come again for what is
     /// missing.
@@ -117,6 +122,9 @@ public final class MetadataHandler
         return create(context, request, names)
                 .thenApply(refused -> {
                     var answer = new Answer(context, request, metadata.image(), refused);
+                    // Growing the table would cost more than filling it.
+                    answer.response.setTopics(
+                            new MetadataResponseData.MetadataResponseTopicCollection(names.size()));
                     names.forEach(answer::addByName);
                     return answer.response;
                 });
@@ -233,6 +241,7 @@ public final class MetadataHandler
         private final Map<String, Errors> refused;
         private final int operations;
         private final boolean liveReplicasOnly;
+        private int unknownIds;
 
         /// @param refused topics that could not be created, and why
         Answer(
@@ -288,6 +297,9 @@ public final class MetadataHandler
                 add(topic);
                 return;
             }
+            if (++unknownIds > UNNAMED_TOPICS_MAX) {
+                return;
+            }
             response.topics()
                     .add(
                             new MetadataResponseTopic()
@@ -332,7 +344,15 @@ public final class MetadataHandler
             MetadataRequestData request, Errors error, String message) {
         var response = new MetadataResponseData().setErrorCode(error.code());
         if (request.topics() != null) {
+            response.setTopics(
+                    new MetadataResponseData.MetadataResponseTopicCollection(
+                            request.topics().size()));
+            var names = new HashSet<String>();
+            int repeated = 0;
             for (var topic : request.topics()) {
+                if (!names.add(topic.name()) && ++repeated > UNNAMED_TOPICS_MAX) {
+                    continue;
+                }
                 response.topics()
                         .add(
                                 new MetadataResponseTopic()

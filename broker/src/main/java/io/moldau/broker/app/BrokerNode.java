@@ -6,6 +6,7 @@ import io.moldau.broker.console.NodeView;
 import io.moldau.broker.disk.DiskWatch;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupSettings;
+import io.moldau.broker.limits.LimitedStore;
 import io.moldau.broker.metrics.ClusterChanges;
 import io.moldau.broker.metrics.Collector;
 import io.moldau.broker.metrics.MetricsPush;
@@ -35,6 +36,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,7 +132,7 @@ public final class BrokerNode implements AutoCloseable {
         var groups = startGroups(settings, coordinators);
         var transactions =
                 new TransactionCoordinator(
-                        quorum,
+                        new LimitedStore(quorum, settings::current),
                         partitions,
                         () -> TransactionLimits.read(settings.current()::getLong),
                         coordinators.all().getFirst(),
@@ -322,19 +324,27 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private GroupCoordinator startGroups(ConfigService settings, Shards shards) {
-        var now = groupSettings(settings.current());
+        var now = groupSettings(settings);
         var groups = opened(new GroupCoordinator(nodeId(), shards, quorum, now, clock));
-        settings.onBrokerConfigChanged(changed -> groups.obey(groupSettings(changed)));
-        groups.obey(groupSettings(settings.current())); // Changed meanwhile, perhaps.
+        settings.onBrokerConfigChanged(_ -> groups.obey(groupSettings(settings)));
+        settings.onTopicConfigChanged(topic -> {
+            if (topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+                groups.obey(groupSettings(settings));
+            }
+        });
+        groups.obey(groupSettings(settings)); // Changed meanwhile, perhaps.
         quorum.onPublished(groups);
         return groups;
     }
 
-    private static GroupSettings groupSettings(BrokerConfig config) {
+    private static GroupSettings groupSettings(ConfigService settings) {
+        var config = settings.current();
         return GroupSettings.read(
-                config::getLong,
-                config.getString("group.consumer.migration.policy"),
-                config.getList("group.consumer.assignors"));
+                        config::getLong,
+                        config.getString("group.consumer.migration.policy"),
+                        config.getList("group.consumer.assignors"))
+                .withMaxMessageBytes(
+                        settings.logConfig(Topic.GROUP_METADATA_TOPIC_NAME).maxMessageBytes());
     }
 
     /// Without it the node's own files count for less than they should, until its next start.

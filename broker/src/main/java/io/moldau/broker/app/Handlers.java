@@ -82,6 +82,8 @@ import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.fetch.FetchSessions;
 import io.moldau.broker.fetch.NearestReplica;
 import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.broker.limits.LimitedStore;
+import io.moldau.broker.limits.RequestAdmission;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.telemetry.ClientTelemetry;
 import io.moldau.broker.txn.TransactionCoordinator;
@@ -132,7 +134,7 @@ final class Handlers {
         this.security = security;
         this.addresses = NodeAddresses.advertisedTo(partitions.nodeId());
         this.store = quorum;
-        this.metadata = new MetadataAccess(quorum, visibility);
+        this.metadata = new MetadataAccess(new LimitedStore(quorum, config::current), visibility);
         plugins.configure(config.current());
         this.access = new AccessWiring(config, quorum, metadata, plugins.authorizer(), clock);
         this.policies = plugins.policies();
@@ -163,7 +165,8 @@ final class Handlers {
                         () -> ClusterFeatures.of(quorum.image()),
                         () -> quorum.image().clusterId(),
                         partitions.nodeId()));
-        return new RequestRouter(access.inFrontOf(handlers));
+        var admission = new RequestAdmission(quorum, groups::usage, config::current, clock);
+        return new RequestRouter(access.inFrontOf(admission.inFrontOf(handlers)));
     }
 
     private List<RequestHandler<?, ?>> tokenHandlers() {
@@ -197,7 +200,9 @@ final class Handlers {
         var broker = config.current();
         var sessions =
                 new FetchSessions(
-                        broker.getInt("max.incremental.fetch.session.cache.slots"), clock);
+                        broker.getInt("max.incremental.fetch.session.cache.slots"),
+                        broker.getInt("max.incremental.fetch.session.cache.partitions"),
+                        clock);
         return List.of(
                 new ProduceHandler(partitions, new TransactionGate(transactions), addresses),
                 new FetchHandler(

@@ -6,7 +6,7 @@ import java.util.function.ToIntFunction;
 ///
 /// @param entries `max.request.entries`: array elements and tagged fields, at any depth
 /// @param keyedEntries `max.request.keyed.entries`: elements of long arrays that Kafka's message
-///   classes decode into hash tables. The tables probe linearly, so equal keys take quadratic time.
+///   classes hold in hash tables, which take quadratic time to grow
 /// @param fieldBytes `max.request.field.bytes`: strings, byte arrays and unknown tagged fields,
 ///   which are copied to the heap
 public record RequestLimits(int entries, int keyedEntries, int fieldBytes) {
@@ -17,10 +17,5 @@ public record RequestLimits(int entries, int keyedEntries, int fieldBytes) {
                 settings.applyAsInt("max.request.entries"),
                 settings.applyAsInt("max.request.keyed.entries"),
                 settings.applyAsInt("max.request.field.bytes"));
-    }
-
-    /// Returns true if a frame is too short to exceed a limit: every entry takes at least one byte.
-    boolean admitsAnyFrameOf(int bytes) {
-        return bytes <= entries && bytes <= keyedEntries && bytes <= fieldBytes;
     }
 }

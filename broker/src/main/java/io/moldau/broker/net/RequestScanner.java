@@ -2,23 +2,37 @@ package io.moldau.broker.net;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /// Checks one encoded request against the [RequestLimits] before it is decoded.
 ///
-/// The scan allocates nothing per entry and stops at the first count that exceeds a limit, so its
+/// The scan creates no object per entry and stops at the first count that exceeds a limit, so its
 /// cost is bounded by the limits and not by the size of the frame.
 final class RequestScanner {
     /// Keyed arrays up to this length are cheap to decode whatever their keys are.
-    private static final int SHORT_ARRAY_MAX = 100;
+    private static final int SHORT_ARRAY_MAX = 32;
+
+    /// APIs whose responses hold the elements of plain request arrays in hash tables.
+    private static final Set<ApiKeys> KEYED_RESPONSES =
+            EnumSet.of(
+                    ApiKeys.DELETE_TOPICS,
+                    ApiKeys.DELETE_GROUPS,
+                    ApiKeys.DELETE_RECORDS,
+                    ApiKeys.OFFSET_DELETE,
+                    ApiKeys.ADD_PARTITIONS_TO_TXN);
 
     private static final Map<Integer, WireLayout> LAYOUTS = new ConcurrentHashMap<>();
 
     private final ByteBuffer frame;
     private final RequestLimits limits;
+    private final boolean keyedResponse;
     private long entries;
     private long keyedEntries;
     private long fieldBytes;
@@ -30,7 +44,8 @@ final class RequestScanner {
         }
     }
 
-    private RequestScanner(ByteBuffer frame, RequestLimits limits) {
+    private RequestScanner(ByteBuffer frame, RequestLimits limits, boolean keyedResponse) {
+        this.keyedResponse = keyedResponse;
         this.frame = frame;
         this.limits = limits;
     }
@@ -40,13 +55,11 @@ final class RequestScanner {
     /// @throws LimitExceededException if the request exceeds a limit
     /// @throws RuntimeException if the request is malformed
     static void check(ByteBuffer frame, ApiKeys key, short version, RequestLimits limits) {
-        if (!limits.admitsAnyFrameOf(frame.remaining())) {
-            var layout =
-                    LAYOUTS.computeIfAbsent(
-                            key.id << Short.SIZE | version,
-                            _ -> WireLayout.ofRequest(key, version));
-            new RequestScanner(frame.duplicate(), limits).scan(layout);
-        }
+
+        var layout =
+                LAYOUTS.computeIfAbsent(
+                        key.id << Short.SIZE | version, _ -> WireLayout.ofRequest(key, version));
+        new RequestScanner(frame.duplicate(), limits, KEYED_RESPONSES.contains(key)).scan(layout);
     }
 
     private void scan(WireLayout layout) {
@@ -72,16 +85,61 @@ final class RequestScanner {
     private void scanArray(WireLayout.Array array) {
         int count = readLength(array.length());
         countEntries(count);
-        if (array.keyed() && count > SHORT_ARRAY_MAX) {
-            keyedEntries += count;
-            if (keyedEntries > limits.keyedEntries()) {
-                throw new LimitExceededException(
-                        "max.request.keyed.entries", limits.keyedEntries());
-            }
+        if (count > SHORT_ARRAY_MAX && (array.keyed() || keyedResponse)) {
+            scanKeyed(array.element(), count);
+            return;
         }
         for (int i = 0; i < count; i++) {
             scan(array.element());
         }
+    }
+
+    /// Kafka's hash tables probe linearly and remove every element when they grow, which takes
+    /// cubic time in the number of equal keys.
+    private void scanKeyed(WireLayout element, int count) {
+        keyedEntries += count;
+        if (keyedEntries > limits.keyedEntries()) {
+            throw new LimitExceededException("max.request.keyed.entries", limits.keyedEntries());
+        }
+        var fields =
+                element instanceof WireLayout.Structure structure
+                        ? structure.fields()
+                        : List.of(element);
+        var hashes = new long[count];
+        for (int i = 0; i < count; i++) {
+            int start = frame.position();
+            for (int f = 0; f < fields.size(); f++) {
+                int fieldStart = frame.position();
+                scan(fields.get(f));
+                // The key is the first field; after a resource type or a null name, also the
+                // second.
+                if (fieldStart - start <= 1) {
+                    hashes[i] = hash(hashes[i], fields.get(f), fieldStart);
+                }
+            }
+        }
+        Arrays.sort(hashes);
+        int repeated = 0;
+        for (int i = 1; i < count; i++) {
+            repeated += hashes[i] == hashes[i - 1] ? 1 : 0;
+        }
+        int allowed = SHORT_ARRAY_MAX + count / 100;
+        if (repeated > allowed) {
+            throw new LimitExceededException("the number of repeated keys in a list", allowed);
+        }
+    }
+
+    /// Continues a hash over the field that was just scanned. Strings collide when their
+    /// [String#hashCode()] does.
+    private long hash(long before, WireLayout field, int start) {
+        long hash = before;
+        for (int at = start; at < frame.position(); at++) {
+            hash =
+                    field instanceof WireLayout.Bytes
+                            ? (int) (31 * hash + frame.get(at))
+                            : 257 * hash + Byte.toUnsignedInt(frame.get(at));
+        }
+        return hash;
     }
 
     /// A known field is read by its type and not by its declared size, as the generated classes do.

@@ -3,11 +3,13 @@ package io.moldau.broker.net;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -82,6 +84,19 @@ class RequestScannerTest {
                                 (short) 7,
                                 new RequestLimits(1000, 200, 10_000)))
                 .hasMessageContaining("max.request.keyed.entries=200");
+    }
+
+    @Test
+    void limitsRepeatedKeys() {
+        var request = new DeleteGroupsRequestData().setGroupsNames(Collections.nCopies(50, "same"));
+        var frame =
+                ByteBuffer.wrap(Frames.frame(ApiKeys.DELETE_GROUPS, 2, 1, request))
+                        .position(Integer.BYTES);
+
+        assertThatThrownBy(() ->
+                        RequestScanner.check(
+                                frame, ApiKeys.DELETE_GROUPS, (short) 2, RequestLimits.DEFAULTS))
+                .hasMessageContaining("repeated keys");
     }
 
     private Object valueOf(Type type) {

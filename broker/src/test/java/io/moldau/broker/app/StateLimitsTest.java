@@ -1,0 +1,329 @@
+package io.moldau.broker.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.Sources;
+import io.moldau.env.Clock;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.RangeAssignor;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Kafka's clients against a node with limits of 2.
+class StateLimitsTest {
+    private static final List<String> LIMITS =
+            List.of(
+                    "max.topics",
+                    "max.groups",
+                    "max.transactional.ids",
+                    "max.acls",
+                    "max.scram.users",
+                    "max.quota.entities",
+                    "max.config.resources",
+                    "max.producer.ids.per.partition");
+    private static final TopicPartition PARTITION = new TopicPartition("t0", 0);
+
+    @TempDir Path data;
+    private final Map<String, String> settings = new HashMap<>();
+    private BrokerNode node;
+    private Admin admin;
+
+    @BeforeEach
+    void configure() {
+        settings.put("listeners", "PLAINTEXT://127.0.0.1:0");
+        settings.put("cluster.listen", "127.0.0.1:0");
+        settings.put("admin.listen", "");
+        settings.put("log.dirs", data.toString());
+        settings.put("group.initial.rebalance.delay.ms", "0");
+        settings.put("offsets.topic.num.partitions", "1");
+        settings.put("transaction.state.log.num.partitions", "1");
+        settings.put(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        settings.put("super.users", "User:ANONYMOUS");
+    }
+
+    private void start(String... limits) throws Exception {
+        Stream.of(limits).forEach(limit -> settings.put(limit, "2"));
+        node = BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system());
+        admin = Admin.create(client());
+        if (!admin.listTopics().names().get().contains(PARTITION.topic())) {
+            createTopic(0).get();
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        admin.close();
+        node.close();
+    }
+
+    private Properties client(String... pairs) {
+        var properties = new Properties();
+        properties.put("bootstrap.servers", "127.0.0.1:" + node.listeners().getFirst().port());
+        for (int i = 0; i < pairs.length; i += 2) {
+            properties.put(pairs[i], pairs[i + 1]);
+        }
+        return properties;
+    }
+
+    private Future<?> createTopic(int i) {
+        return admin.createTopics(List.of(new NewTopic("t" + i, 1, (short) 1))).all();
+    }
+
+    private Future<?> commit(String group, long offset) {
+        return admin.alterConsumerGroupOffsets(
+                        group, Map.of(PARTITION, new OffsetAndMetadata(offset)))
+                .all();
+    }
+
+    private KafkaProducer<byte[], byte[]> producer(String... pairs) {
+        return new KafkaProducer<>(
+                client(pairs), new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    private KafkaConsumer<byte[], byte[]> consumer(String... pairs) {
+        var consumer =
+                new KafkaConsumer<>(
+                        client(pairs), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        consumer.subscribe(List.of(PARTITION.topic()));
+        return consumer;
+    }
+
+    private static void awaitAssignment(KafkaConsumer<?, ?> consumer) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (consumer.assignment().isEmpty()) {
+            assertThat(deadline - System.nanoTime()).isPositive();
+            consumer.poll(Duration.ofMillis(20));
+        }
+    }
+
+    /// Creates the `i`th instance of what the limit counts.
+    private void create(String limit, int i) throws Exception {
+        var name = "n" + i;
+        switch (limit) {
+            case "max.topics" -> createTopic(i).get();
+            case "max.partitions" ->
+                    admin.createPartitions(Map.of("t0", NewPartitions.increaseTo(i + 1)))
+                            .all()
+                            .get();
+            case "max.groups", "max.committed.offsets" -> commit(name, 1).get();
+            case "max.acls" ->
+                    admin.createAcls(
+                                    List.of(
+                                            new AclBinding(
+                                                    new ResourcePattern(
+                                                            ResourceType.TOPIC,
+                                                            name,
+                                                            PatternType.LITERAL),
+                                                    new AccessControlEntry(
+                                                            "User:a",
+                                                            "*",
+                                                            AclOperation.READ,
+                                                            AclPermissionType.ALLOW))))
+                            .all()
+                            .get();
+            case "max.scram.users" ->
+                    admin.alterUserScramCredentials(
+                                    List.of(
+                                            new UserScramCredentialUpsertion(
+                                                    name,
+                                                    new ScramCredentialInfo(
+                                                            ScramMechanism.SCRAM_SHA_256, 4096),
+                                                    "secret")))
+                            .all()
+                            .get();
+            case "max.quota.entities" ->
+                    admin.alterClientQuotas(
+                                    List.of(
+                                            new ClientQuotaAlteration(
+                                                    new ClientQuotaEntity(Map.of("user", name)),
+                                                    List.of(
+                                                            new ClientQuotaAlteration.Op(
+                                                                    "producer_byte_rate",
+                                                                    1000.0)))))
+                            .all()
+                            .get();
+            case "max.config.resources" ->
+                    set(
+                            new ConfigResource(ConfigResource.Type.GROUP, name),
+                            "consumer.session.timeout.ms",
+                            "50000");
+            case "max.transactional.ids" -> {
+                try (var producer = producer("transactional.id", name)) {
+                    producer.initTransactions();
+                }
+            }
+            case "max.producer.ids.per.partition" -> {
+                try (var producer = producer()) {
+                    producer.send(new ProducerRecord<>("t0", new byte[1])).get();
+                }
+            }
+            default -> throw new IllegalArgumentException(limit);
+        }
+    }
+
+    private void set(ConfigResource resource, String name, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "max.topics",
+                "max.partitions",
+                "max.groups",
+                "max.committed.offsets",
+                "max.transactional.ids",
+                "max.acls",
+                "max.scram.users",
+                "max.quota.entities",
+                "max.config.resources",
+                "max.producer.ids.per.partition"
+            })
+    void theThirdIsRejectedUntilTheLimitIsRaised(String limit) throws Exception {
+        start(limit);
+        boolean firstExists = limit.equals("max.topics") || limit.equals("max.partitions");
+        for (int i = firstExists ? 1 : 0; i < 2; i++) {
+            create(limit, i);
+        }
+
+        assertThatThrownBy(() -> create(limit, 2)).hasMessageMatching("(?s).*([Pp]olicy).*");
+
+        set(new ConfigResource(ConfigResource.Type.BROKER, ""), limit, "100");
+        create(limit, 2);
+    }
+
+    @Test
+    void stateBeyondTheLimitsOpensAndStaysUsable() throws Exception {
+        start();
+        for (var limit : LIMITS) {
+            for (int i = 1; i <= 3; i++) {
+                create(limit, i);
+            }
+        }
+        stop();
+
+        start(
+                Stream.concat(LIMITS.stream(), Stream.of("max.committed.offsets"))
+                        .toArray(String[]::new));
+
+        commit("n3", 7).get();
+        for (var limit :
+                List.of(
+                        "max.transactional.ids",
+                        "max.acls",
+                        "max.scram.users",
+                        "max.quota.entities",
+                        "max.config.resources")) {
+            create(limit, 3);
+        }
+        assertThat(admin.listTopics().names().get()).hasSize(4);
+        assertThatThrownBy(createTopic(4)::get).hasMessageContaining("max.topics=2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void aMemberBeyondTheLimitIsRejected(String protocol) throws Exception {
+        start("max.group.members.per.node");
+        try (var first = consumer("group.id", "a", "group.protocol", protocol);
+                var second = consumer("group.id", "b", "group.protocol", protocol);
+                var third = consumer("group.id", "c", "group.protocol", protocol)) {
+            awaitAssignment(first);
+            awaitAssignment(second);
+
+            assertThatThrownBy(() -> awaitAssignment(third))
+                    .isInstanceOf(GroupMaxSizeReachedException.class);
+        }
+    }
+
+    /// Sends 4 MB of metadata with each join.
+    public static final class LargeAssignor extends RangeAssignor {
+        @Override
+        public ByteBuffer subscriptionUserData(Set<String> topics) {
+            return ByteBuffer.allocate(4_000_000);
+        }
+    }
+
+    @Test
+    void aLargeJoinIsRejectedUntilMaxMessageBytesIsRaised() throws Exception {
+        start();
+        String[] large = {
+            "group.id", "large", "partition.assignment.strategy", LargeAssignor.class.getName()
+        };
+        try (var rejected = consumer(large)) {
+            assertThatThrownBy(() -> awaitAssignment(rejected)).hasMessageContaining("larger than");
+        }
+
+        set(
+                new ConfigResource(ConfigResource.Type.TOPIC, "__consumer_offsets"),
+                "max.message.bytes",
+                "6000000");
+
+        try (var admitted = consumer(large)) {
+            awaitAssignment(admitted);
+        }
+        stop();
+        start();
+        assertThat(admin.listGroups().all().get()).hasSize(1);
+    }
+
+    @Test
+    void aHighlyCompressedRecordIsRejectedByDefault() throws Exception {
+        start();
+        try (var producer =
+                producer(
+                        "compression.type",
+                        "zstd",
+                        "max.request.size",
+                        "200000000",
+                        "buffer.memory",
+                        "200000000")) {
+            var sent = producer.send(new ProducerRecord<>("t0", new byte[101 << 20]));
+
+            assertThatThrownBy(sent::get).hasMessageContaining("max.decompressed.batch.bytes");
+        }
+    }
+}
