@@ -8,10 +8,12 @@ import io.moldau.chaos.run.ForeignNodes.Verb;
 import io.moldau.chaos.run.Nodes;
 import io.moldau.chaos.run.OwnNodes;
 import io.moldau.chaos.timeline.RunClock;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
@@ -37,20 +39,24 @@ final class Clusters implements AutoCloseable {
     private final Nodes nodes;
     private final String name;
     private final Path home;
+    private final Optional<RunSecurity> security;
 
-    private Clusters(Nodes nodes, String name, Path home) {
+    private Clusters(Nodes nodes, String name, Path home, Optional<RunSecurity> security) {
+        this.security = security;
         this.nodes = nodes;
         this.name = name;
         this.home = home;
     }
 
-    static Clusters start(DrillPlan plan) {
-        return plan.target().map(target -> foreign(target, plan)).orElseGet(() -> ours(plan));
+    static Clusters start(DrillPlan plan) throws IOException {
+        return plan.target().isPresent() ? foreign(plan.target().get(), plan) : ours(plan);
     }
 
-    private static Clusters ours(DrillPlan plan) {
+    private static Clusters ours(DrillPlan plan) throws IOException {
         var home = plan.out().resolve("nodes");
         OwnNodes.delete(home);
+        var security =
+                plan.secure() ? Optional.of(new RunSecurity(home)) : Optional.<RunSecurity>empty();
         var settings = new ArrayList<>(SETTINGS);
         settings.addAll(plan.overrides());
         boolean mayFill = plan.faults().contains(FaultKind.DISK_FULL);
@@ -61,8 +67,9 @@ final class Clusters implements AutoCloseable {
                                 home,
                                 plan.nodes(),
                                 settings,
-                                mayFill ? diskMb(plan) : 0));
-        return new Clusters(nodes, "Moldau " + ownVersion(), home);
+                                mayFill ? diskMb(plan) : 0,
+                                security.map(RunSecurity::nodeArguments).orElse(List.of())));
+        return new Clusters(nodes, "Moldau " + ownVersion(), home, security);
     }
 
     /// Room for everything that is written, twice.
@@ -89,8 +96,13 @@ final class Clusters implements AutoCloseable {
             return new Clusters(
                     new ForeignNodes(target.bootstrap(), ids, target.commands()),
                     target.name(),
-                    plan.out());
+                    plan.out(),
+                    Optional.empty());
         }
+    }
+
+    Optional<RunSecurity> security() {
+        return security;
     }
 
     Nodes nodes() {

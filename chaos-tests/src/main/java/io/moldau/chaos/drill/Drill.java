@@ -2,6 +2,7 @@ package io.moldau.chaos.drill;
 
 import io.moldau.chaos.check.Judge;
 import io.moldau.chaos.check.Judgement.Recovery;
+import io.moldau.chaos.check.StallChecker;
 import io.moldau.chaos.fault.Episode;
 import io.moldau.chaos.fault.Nemesis;
 import io.moldau.chaos.fault.Plan;
@@ -11,7 +12,9 @@ import io.moldau.chaos.report.RunReport;
 import io.moldau.chaos.run.ClusterEye;
 import io.moldau.chaos.run.Nodes;
 import io.moldau.chaos.run.OwnNodes;
+import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.RunClock;
+import io.moldau.chaos.timeline.Stall;
 import io.moldau.chaos.workload.LoadTopic;
 import io.moldau.chaos.workload.Workload;
 import io.moldau.chaos.workload.WorkloadPlan;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -43,6 +47,7 @@ public final class Drill {
     private final Instant began = Instant.now();
     private final List<String> problems = new ArrayList<>();
     private final Recoveries recoveries = new Recoveries();
+    private final List<FaultSpan> outages = new ArrayList<>();
     private volatile boolean asked;
     private volatile Scene scene;
     private int planned;
@@ -56,7 +61,8 @@ public final class Drill {
     /// What came of a run.
     ///
     /// @param recoveries until all replicas were in sync again, after each episode
-    public record Result(RunReport report, String recoveries) {}
+    /// @param longestStallNanos of a `read_committed` consumer; 0 if none reached half a second
+    public record Result(RunReport report, String recoveries, long longestStallNanos) {}
 
     /// Ends the run early: what is under way is undone, and what there is gets judged. Any thread.
     public void stop() {
@@ -79,6 +85,9 @@ public final class Drill {
     }
 
     private Result run(Clusters cluster) throws IOException, InterruptedException {
+        if (cluster.security().isPresent()) {
+            cluster.security().get().grant(cluster.nodes());
+        }
         var workloadPlan =
                 new WorkloadPlan(
                         cluster.nodes().bootstrap(),
@@ -89,9 +98,10 @@ public final class Drill {
                         plan.partitions(),
                         (short) Math.min(REPLICAS, cluster.nodes().ids().size()),
                         Map.of("min.insync.replicas", "2"),
-                        plan.workloads());
+                        plan.workloads(),
+                        cluster.security().map(RunSecurity::clientSettings).orElse(Map.of()));
         try (var workload = Workload.start(workloadPlan, clock);
-                var eye = eye(cluster.nodes(), workload)) {
+                var eye = eye(cluster, workload)) {
             var progress = new Progress(clock, out, workload::noteFault);
             progress.tell(
                     "%s nodes, %s, seed %s: clients run"
@@ -101,14 +111,16 @@ public final class Drill {
                 strike(cluster.nodes(), eye, progress);
                 progress.tell("healed; reading everything back");
                 var result = workload.finish(READ_WITHIN);
+                checkStalls(result, workloadPlan.stallAllowance().plus(plan.overriddenTimeouts()));
                 return judged(cluster, progress, watch, result);
             }
         }
     }
 
-    private ClusterEye eye(Nodes nodes, Workload workload) {
+    private ClusterEye eye(Clusters cluster, Workload workload) {
         var names = workload.topics().stream().map(LoadTopic::name).toList();
-        return new ClusterEye(nodes.bootstrap(), names, clock);
+        var security = cluster.security().map(RunSecurity::operatorSettings).orElse(Map.of());
+        return new ClusterEye(cluster.nodes().bootstrap(), security, names, clock);
     }
 
     private static Runnable ticker(Progress progress, Workload workload, ClusterEye eye) {
@@ -132,8 +144,11 @@ public final class Drill {
         while (clock.nanos() < endNanos && !asked) {
             var episode = episodes.next();
             planned += episode.faults().size();
+            long beganNanos = clock.nanos();
             nemesis.play(episode);
-            if (!recover(episode, nodes, eye, progress)) {
+            boolean recovered = recover(episode, nodes, eye, progress);
+            outages.add(new FaultSpan("episode", "", beganNanos, clock.nanos(), ""));
+            if (!recovered) {
                 problems.add("given up after episode %s".formatted(episode.number()));
                 return;
             }
@@ -178,11 +193,28 @@ public final class Drill {
         progress.tell("PROBLEM: " + sentence);
     }
 
+    private void checkStalls(WorkloadResult result, Duration allowance) {
+        var checker = new StallChecker(outages, allowance);
+        for (var stall : result.stalls()) {
+            if (!checker.isExplained(stall)) {
+                problems.add(
+                        String.format(
+                                Locale.ROOT,
+                                "a read_committed consumer stalled for %.1f s at offset %s of key %s, from second %.1f; no fault explains it",
+                                stall.nanos() / 1e9,
+                                stall.offset(),
+                                stall.key(),
+                                stall.fromNanos() / 1e9));
+            }
+        }
+    }
+
     private Result judged(Clusters cluster, Progress progress, Watch watch, WorkloadResult result)
             throws IOException {
         var spans = progress.spans();
         var judgement = Judge.judge(result.history(), result.metadataHistory(), spans);
         problems.addAll(progress.failures());
+        problems.addAll(result.problems());
         if (planned > 0 && spans.size() < Math.max(1, planned / STEPS_MIN)) {
             problems.add("of %s faults only %s were done".formatted(planned, spans.size()));
         } else if (planned == 0) {
@@ -210,7 +242,8 @@ public final class Drill {
                         judgement,
                         problems);
         ReportPage.write(report, plan.out().resolve("report.html"));
-        return new Result(report, recoveries.toString());
+        long longestStallNanos = result.stalls().stream().mapToLong(Stall::nanos).max().orElse(0);
+        return new Result(report, recoveries.toString(), longestStallNanos);
     }
 
     private RunReport.Facts facts(Clusters cluster, Progress progress, WorkloadResult result) {

@@ -41,6 +41,7 @@ final class DrillJson {
         fields.put("recoveryP50S", seconds(judgement.recoveryNanos(0.5)));
         fields.put("recoveryP99S", seconds(judgement.recoveryNanos(0.99)));
         fields.put("recoveryMaxS", seconds(judgement.recoveryNanos(1)));
+        fields.put("longestStallS", seconds(result.longestStallNanos()));
         fields.put("wholeAgain", text(result.recoveries()));
         fields.put("problems", list(report.problems()));
         fields.put("skipped", list(facts.skipped()));

@@ -20,6 +20,7 @@ import java.util.Set;
 /// @param executable whose processes our own nodes are
 /// @param overrides settings of our own nodes, `key=value`
 /// @param replay the command line that plans the same again
+/// @param secure whether our own nodes require TLS, SCRAM and ACLs
 public record DrillPlan(
         int nodes,
         Duration lasts,
@@ -34,11 +35,24 @@ public record DrillPlan(
         Path executable,
         List<String> overrides,
         Optional<Target> target,
-        String replay) {
+        String replay,
+        boolean secure) {
     public DrillPlan {
         faults = Set.copyOf(faults);
         workloads = Set.copyOf(workloads);
         overrides = List.copyOf(overrides);
+    }
+
+    /// What overrides add to the time until a failed node is replaced as leader or in-sync replica.
+    Duration overriddenTimeouts() {
+        return Duration.ofMillis(
+                overrides.stream()
+                        .filter(setting ->
+                                setting.matches(
+                                        "(broker\\.session\\.timeout|replica\\.lag\\.time\\.max)\\.ms=\\d{1,9}"))
+                        .mapToLong(setting ->
+                                Long.parseLong(setting.substring(setting.indexOf('=') + 1)))
+                        .sum());
     }
 
     /// A cluster that is not ours.

@@ -15,6 +15,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -119,6 +120,11 @@ public final class RunCommand implements Callable<Integer> {
 
     @Option(names = "--keep", description = "Keeps the nodes' folders even when nothing was found.")
     private boolean keep;
+
+    @Option(
+            names = "--secure",
+            description = "Clients use TLS and SCRAM, and the nodes enforce ACLs.")
+    private boolean secure;
 
     @Option(
             names = "--executable",
@@ -249,6 +255,10 @@ public final class RunCommand implements Callable<Integer> {
         told.println();
         told.println(ReportText.of(report).strip());
         told.println(result.recoveries());
+        told.printf(
+                Locale.ROOT,
+                "longest read_committed stall %.1f s%n",
+                result.longestStallNanos() / 1e9);
         told.println("report: " + plan.out().resolve("report.html"));
         told.println(report.passed() ? "chaos: passed" : "chaos: FAILED");
         if (!report.passed()) {
@@ -259,6 +269,9 @@ public final class RunCommand implements Callable<Integer> {
     private DrillPlan plan() {
         if (nodes < 3 && foreign == null) {
             throw misuse("--nodes must be at least 3: fewer cannot lose one.");
+        }
+        if (secure && foreign != null) {
+            throw misuse("--secure cannot be combined with --target.");
         }
         long chosen = seed != null ? seed : ThreadLocalRandom.current().nextLong(1L << SEED_BITS);
         var folder = out != null ? out : Path.of("chaos-" + chosen);
@@ -276,7 +289,8 @@ public final class RunCommand implements Callable<Integer> {
                 executable(),
                 overrides,
                 Optional.ofNullable(foreign).map(Foreign::target),
-                replay(spec.commandLine().getParseResult(), chosen));
+                replay(spec.commandLine().getParseResult(), chosen),
+                secure);
     }
 
     private ParameterException misuse(String sentence) {

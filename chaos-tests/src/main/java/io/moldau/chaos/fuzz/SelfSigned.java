@@ -16,7 +16,7 @@ import java.util.Locale;
 /// A key, and a certificate that it signs itself, for a broker that is only tried.
 ///
 /// Source: RFC 5280, section 4.1; of what may be left out nothing is there.
-final class SelfSigned {
+public final class SelfSigned {
     private static final int SEQUENCE = 0x30;
     private static final int SET = 0x31;
     private static final int INTEGER = 0x02;
@@ -34,7 +34,7 @@ final class SelfSigned {
     private SelfSigned() {}
 
     /// Both, in PEM.
-    static String pem() {
+    public static String pem() {
         try {
             var generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));

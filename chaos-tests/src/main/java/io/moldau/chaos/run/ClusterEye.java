@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,17 +32,27 @@ public final class ClusterEye implements AutoCloseable {
 
     /// @param topics whose partitions are looked at
     public ClusterEye(String bootstrap, Collection<String> topics, RunClock clock) {
+        this(bootstrap, Map.of(), topics, clock);
+    }
+
+    /// @param security client settings for TLS and SASL
+    public ClusterEye(
+            String bootstrap,
+            Map<String, String> security,
+            Collection<String> topics,
+            RunClock clock) {
         this.topics = List.copyOf(topics);
         this.clock = clock;
         this.latest = new ClusterSample(0, -1, List.of());
-        this.admin =
-                Admin.create(
-                        Map.of(
-                                "bootstrap.servers", bootstrap,
-                                "client.id", "chaos-eye",
-                                "reconnect.backoff.max.ms", "200",
-                                "request.timeout.ms", "1500",
-                                "default.api.timeout.ms", Long.toString(PATIENCE_MS)));
+        var settings = new HashMap<String, Object>(security);
+        settings.putAll(
+                Map.of(
+                        "bootstrap.servers", bootstrap,
+                        "client.id", "chaos-eye",
+                        "reconnect.backoff.max.ms", "200",
+                        "request.timeout.ms", "1500",
+                        "default.api.timeout.ms", Long.toString(PATIENCE_MS)));
+        this.admin = Admin.create(settings);
     }
 
     public Admin admin() {

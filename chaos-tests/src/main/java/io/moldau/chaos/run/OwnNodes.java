@@ -28,6 +28,7 @@ public final class OwnNodes implements Nodes {
     private static final int BLOCK = 40;
     private static final int PEER_PORTS = 10;
     private static final int ADMIN_PORTS = 20;
+    private static final int SECURE_PORTS = 30;
     private static final String JVM_OPTIONS = "MOLDAU_JVM_OPTS";
     private static final String HEAP_OPTIONS = "KAFKA_HEAP_OPTS";
 
@@ -39,6 +40,7 @@ public final class OwnNodes implements Nodes {
 
     private final Path hosts = newFolder();
     private final Network network;
+    private final List<String> secureAddresses = new ArrayList<>();
     private final Map<Integer, BrokerProcess> nodes = new TreeMap<>();
     private final Map<Integer, Boolean> wanted = new ConcurrentHashMap<>();
     private final Optional<SmallDisk> smallDisk;
@@ -51,8 +53,15 @@ public final class OwnNodes implements Nodes {
     /// @param count how many
     /// @param overrides settings of every node, `key=value`
     /// @param smallDiskMb size of the last node's own disk; 0 for none
+    /// @param securityArguments options of every node; with any, clients use a SASL_SSL listener
+    ///   and the plaintext one only tells that the node has started
     public record Setup(
-            Path executable, Path home, int count, List<String> overrides, int smallDiskMb) {
+            Path executable,
+            Path home,
+            int count,
+            List<String> overrides,
+            int smallDiskMb,
+            List<String> securityArguments) {
         public Setup {
             overrides = List.copyOf(overrides);
         }
@@ -118,7 +127,7 @@ public final class OwnNodes implements Nodes {
             prefix.add(OWN_SESSION.toString());
         }
         onSmallDisk(id, setup.count()).ifPresent(disk -> prefix.addAll(List.of(disk.prefix())));
-        return Launch.of(setup.executable().toAbsolutePath(), home, base + id)
+        return listening(setup, home, base + id)
                 .withArguments("--join", all)
                 .withOverrides(
                         "node.id=" + id,
@@ -130,6 +139,20 @@ public final class OwnNodes implements Nodes {
                                 HEAP_OPTIONS,
                                 System.getenv().getOrDefault(HEAP_OPTIONS, SMALL_HEAP)))
                 .withPrefix(prefix.toArray(String[]::new));
+    }
+
+    private Launch listening(Setup setup, Path home, int port) {
+        var executable = setup.executable().toAbsolutePath();
+        if (setup.securityArguments().isEmpty()) {
+            return Launch.of(executable, home, port);
+        }
+        var secure = "127.0.0.1:" + (port + SECURE_PORTS);
+        secureAddresses.add(secure);
+        return Launch.bare(executable, home, port, Map.of())
+                .withArguments("--data", home.resolve("data").toString())
+                .withOverrides(
+                        "listeners=PLAINTEXT://127.0.0.1:%s,SASL_SSL://%s".formatted(port, secure))
+                .withArguments(setup.securityArguments().toArray(String[]::new));
     }
 
     /// The launcher takes options apart at blanks, so there must be none in the file's name.
@@ -175,6 +198,9 @@ public final class OwnNodes implements Nodes {
 
     @Override
     public String bootstrap() {
+        if (!secureAddresses.isEmpty()) {
+            return String.join(",", secureAddresses);
+        }
         return nodes.values().stream()
                 .map(BrokerProcess::bootstrap)
                 .collect(Collectors.joining(","));

@@ -49,7 +49,7 @@ final class AssignedReader extends ClientThread {
 
     private KafkaConsumer<byte[], byte[]> newConsumer() {
         return new KafkaConsumer<>(
-                ClientSettings.consumer(scene.plan().bootstrap(), name()),
+                ClientSettings.consumer(scene.plan(), name()),
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer());
     }

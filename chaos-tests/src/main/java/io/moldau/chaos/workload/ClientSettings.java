@@ -9,12 +9,17 @@ final class ClientSettings {
     /// After this a producer gives a record up, and an operation's outcome is unknown.
     static final int DELIVERY_TIMEOUT_MS = 60_000;
 
+    static final int TRANSACTION_TIMEOUT_MS = 20_000;
+
+    /// The request timeout, the metadata age and as much again for reconnecting on a busy machine.
+    static final int FAILOVER_MS = 40_000;
+
     private static final String REQUEST_TIMEOUT_MS = "10000";
 
     private ClientSettings() {}
 
-    static Map<String, Object> producer(String bootstrap, String clientId) {
-        var settings = common(bootstrap, clientId);
+    static Map<String, Object> producer(WorkloadPlan plan, String clientId) {
+        var settings = common(plan, clientId);
         settings.put("acks", "all");
         settings.put("enable.idempotence", "true");
         settings.put("delivery.timeout.ms", Integer.toString(DELIVERY_TIMEOUT_MS));
@@ -22,8 +27,27 @@ final class ClientSettings {
         return settings;
     }
 
-    static Map<String, Object> consumer(String bootstrap, String clientId) {
-        var settings = common(bootstrap, clientId);
+    static Map<String, Object> transactional(WorkloadPlan plan, String transactionalId) {
+        var settings = producer(plan, transactionalId);
+        var timeoutMs = Integer.toString(TRANSACTION_TIMEOUT_MS);
+        settings.put("transactional.id", transactionalId);
+        settings.put("transaction.timeout.ms", timeoutMs);
+        settings.put("delivery.timeout.ms", timeoutMs);
+        settings.put("max.block.ms", timeoutMs);
+        return settings;
+    }
+
+    /// A member of a group with the KIP-848 protocol.
+    static Map<String, Object> consumerProtocolMember(
+            WorkloadPlan plan, String clientId, String group) {
+        var settings = consumer(plan, clientId);
+        settings.put("group.id", group);
+        settings.put("group.protocol", "consumer");
+        return settings;
+    }
+
+    static Map<String, Object> consumer(WorkloadPlan plan, String clientId) {
+        var settings = common(plan, clientId);
         settings.put("auto.offset.reset", "earliest");
         settings.put("enable.auto.commit", "false");
         settings.put("isolation.level", "read_committed");
@@ -33,8 +57,8 @@ final class ClientSettings {
     }
 
     static Map<String, Object> member(
-            String bootstrap, String clientId, String group, String assignor) {
-        var settings = consumer(bootstrap, clientId);
+            WorkloadPlan plan, String clientId, String group, String assignor) {
+        var settings = consumer(plan, clientId);
         settings.put("group.id", group);
         settings.put("session.timeout.ms", "10000");
         settings.put("heartbeat.interval.ms", "2000");
@@ -43,16 +67,16 @@ final class ClientSettings {
     }
 
     /// @param retries 0 where a second attempt would hide what the first one did
-    static Map<String, Object> admin(String bootstrap, String clientId, int retries) {
-        var settings = common(bootstrap, clientId);
+    static Map<String, Object> admin(WorkloadPlan plan, String clientId, int retries) {
+        var settings = common(plan, clientId);
         settings.put("retries", Integer.toString(retries));
         settings.put("default.api.timeout.ms", "15000");
         return settings;
     }
 
-    private static Map<String, Object> common(String bootstrap, String clientId) {
-        var settings = new HashMap<String, Object>();
-        settings.put("bootstrap.servers", bootstrap);
+    private static Map<String, Object> common(WorkloadPlan plan, String clientId) {
+        var settings = new HashMap<String, Object>(plan.security());
+        settings.put("bootstrap.servers", plan.bootstrap());
         settings.put("client.id", clientId);
         settings.put("request.timeout.ms", REQUEST_TIMEOUT_MS);
         settings.put("reconnect.backoff.max.ms", "500");

@@ -53,13 +53,24 @@ final class Crew implements AutoCloseable {
     void startGroups(Random random) {
         var assignor = ASSIGNORS.get(random.nextInt(ASSIGNORS.size()));
         for (int i = 0; i < MEMBERS; i++) {
-            members.add(new GroupMember(scene, "member-" + i, "chaos-group", assignor, progress));
+            members.add(
+                    GroupMember.classic(scene, "member-" + i, "chaos-group", assignor, progress));
         }
     }
 
     void startTransactors(Random random) {
         for (int i = 0; i < Transactor.COUNT; i++) {
             senders.add(new Transactor(scene, "transactor-" + i, random.nextLong()));
+        }
+        var committed = new GroupProgress(scene.keys());
+        for (int i = 0; i < MEMBERS; i++) {
+            readers.add(
+                    GroupMember.transactional(
+                            scene,
+                            "transactor-member-" + i,
+                            "chaos-txn-group",
+                            committed,
+                            Duration.ofSeconds(10 + random.nextInt(20))));
         }
     }
 
@@ -82,6 +93,8 @@ final class Crew implements AutoCloseable {
         for (var kind : List.of(WorkloadKind.LIBRDKAFKA, WorkloadKind.KAFKA_PYTHON)) {
             if (kind == WorkloadKind.KAFKA_PYTHON && kinds.contains(WorkloadKind.TXN)) {
                 skipped.add(kind.label() + ": its consumers read aborted records");
+            } else if (kinds.contains(kind) && !scene.plan().security().isEmpty()) {
+                skipped.add(kind.label() + ": only the Java clients run with --secure");
             } else if (kinds.contains(kind)) {
                 startRemote(kind.label(), random);
             }

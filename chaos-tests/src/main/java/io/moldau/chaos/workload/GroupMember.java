@@ -23,6 +23,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
 
 /// A member of a group: it polls, commits what it got, and notes what it was given and what was
 /// taken from it.
@@ -32,17 +33,43 @@ final class GroupMember extends ClientThread {
 
     private final Scene scene;
     private final String group;
-    private final String assignor;
+    private final Map<String, Object> settings;
     private final GroupProgress progress;
+    private final @Nullable TransactionalCommits transactions;
+    private final Duration membership;
+
+    private GroupMember(
+            Scene scene,
+            Map<String, Object> settings,
+            GroupProgress progress,
+            @Nullable TransactionalCommits transactions,
+            Duration membership) {
+        super((String) settings.get("client.id"));
+        this.scene = scene;
+        this.group = (String) settings.get("group.id");
+        this.settings = settings;
+        this.progress = progress;
+        this.transactions = transactions;
+        this.membership = membership;
+        start(this::run);
+    }
 
     /// @param assignor class name of the assignor that all members of the group name
-    GroupMember(Scene scene, String name, String group, String assignor, GroupProgress progress) {
-        super(name);
-        this.scene = scene;
-        this.group = group;
-        this.assignor = assignor;
-        this.progress = progress;
-        start(this::run);
+    static GroupMember classic(
+            Scene scene, String name, String group, String assignor, GroupProgress progress) {
+        var settings = ClientSettings.member(scene.plan(), name, group, assignor);
+        return new GroupMember(scene, settings, progress, null, Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    /// A member with the KIP-848 protocol that commits its offsets in transactions.
+    ///
+    /// @param membership after this time it leaves and joins again, which changes the epochs of the
+    ///   others
+    static GroupMember transactional(
+            Scene scene, String name, String group, GroupProgress progress, Duration membership) {
+        var settings = ClientSettings.consumerProtocolMember(scene.plan(), name, group);
+        return new GroupMember(
+                scene, settings, progress, new TransactionalCommits(scene, name), membership);
     }
 
     private void run() {
@@ -53,6 +80,9 @@ final class GroupMember extends ClientThread {
                 stays = life.liveUntilTheEnd();
             } finally {
                 life.end(stays);
+                if (transactions != null) {
+                    transactions.close();
+                }
             }
             Threads.pause(POLL);
         }
@@ -71,16 +101,14 @@ final class GroupMember extends ClientThread {
             this.process = process;
             consumer =
                     new KafkaConsumer<>(
-                            ClientSettings.member(
-                                    scene.plan().bootstrap(), name(), group, assignor),
-                            new ByteArrayDeserializer(),
-                            new ByteArrayDeserializer());
+                            settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         }
 
         /// @return whether it left in order
         private boolean liveUntilTheEnd() {
             subscribe();
-            while (goesOn()) {
+            long joinedNanos = System.nanoTime();
+            while (goesOn() && System.nanoTime() - joinedNanos < membership.toNanos()) {
                 if (!poll()) {
                     return true;
                 }
@@ -153,7 +181,11 @@ final class GroupMember extends ClientThread {
         /// @return what the coordinator acknowledged; nothing when it did not answer or refused
         private List<Commit> commit(StringBuilder error) {
             try {
-                consumer.commitSync(due, COMMIT_TIMEOUT);
+                if (transactions == null) {
+                    consumer.commitSync(due, COMMIT_TIMEOUT);
+                } else {
+                    transactions.commit(due, consumer.groupMetadata());
+                }
             } catch (KafkaException e) {
                 error.append(e.getClass().getSimpleName());
                 return List.of();

@@ -39,7 +39,7 @@ final class LastRead {
 
     private void run(String name) {
         while (!complete && System.nanoTime() < deadlineNanos) {
-            var settings = ClientSettings.consumer(scene.plan().bootstrap(), name);
+            var settings = ClientSettings.consumer(scene.plan(), name);
             settings.put("max.poll.records", "2000");
             var consumer =
                     new KafkaConsumer<>(

@@ -57,7 +57,7 @@ final class Sender extends ClientThread {
 
     private KafkaProducer<byte[], byte[]> newProducer() {
         return new KafkaProducer<>(
-                ClientSettings.producer(scene.plan().bootstrap(), name()),
+                ClientSettings.producer(scene.plan(), name()),
                 new ByteArraySerializer(),
                 new ByteArraySerializer());
     }

@@ -51,7 +51,7 @@ final class TopicAdmin extends ClientThread {
         this.operationsPerSecond = operationsPerSecond;
         this.random = new Random(seed);
         process = history.newProcess();
-        admin = Admin.create(ClientSettings.admin(plan.bootstrap(), name, 0));
+        admin = Admin.create(ClientSettings.admin(plan, name, 0));
         start(this::run);
     }
 

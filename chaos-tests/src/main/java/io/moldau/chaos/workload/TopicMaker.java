@@ -29,7 +29,7 @@ final class TopicMaker {
                                         .configs(plan.topicSettings()))
                         .toList();
         var names = topics.stream().map(NewTopic::name).toList();
-        var settings = ClientSettings.admin(plan.bootstrap(), "chaos-topics", 10);
+        var settings = ClientSettings.admin(plan, "chaos-topics", 10);
         settings.put("default.api.timeout.ms", Long.toString(TIMEOUT.toMillis()));
         try (var admin = Admin.create(settings)) {
             admin.createTopics(topics).all().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -67,17 +67,13 @@ final class Transactor extends ClientThread {
     }
 
     private KafkaProducer<byte[], byte[]> newProducer() {
-        var settings = ClientSettings.producer(scene.plan().bootstrap(), name());
-        settings.put("transactional.id", name());
-        settings.put("transaction.timeout.ms", "20000");
-        settings.put("delivery.timeout.ms", "20000");
-        settings.put("max.block.ms", "20000");
+        var settings = ClientSettings.transactional(scene.plan(), name());
         return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     private KafkaConsumer<byte[], byte[]> newConsumer() {
         return new KafkaConsumer<>(
-                ClientSettings.consumer(scene.plan().bootstrap(), name()),
+                ClientSettings.consumer(scene.plan(), name()),
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer());
     }

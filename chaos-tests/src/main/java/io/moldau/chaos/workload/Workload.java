@@ -44,6 +44,7 @@ public final class Workload implements AutoCloseable {
     private final Scene scene;
     private final GroupProgress progress;
     private final Crew crew;
+    private final StallObserver observer;
     private final Random random;
 
     private Workload(WorkloadPlan plan, RunClock clock) {
@@ -63,6 +64,7 @@ public final class Workload implements AutoCloseable {
         var meter = new LoadMeter(clock, this::lag);
         scene = new Scene(plan, clock, history, keys, meter);
         crew = new Crew(scene, metadataHistory, progress);
+        observer = new StallObserver(scene);
     }
 
     /// Makes the topics and starts every client.
@@ -78,6 +80,7 @@ public final class Workload implements AutoCloseable {
     private void begin() {
         noteKeys();
         scene.meter().start();
+        observer.begin();
         if (plan.kinds().contains(WorkloadKind.ASSIGN)
                 || plan.kinds().contains(WorkloadKind.GROUP)) {
             int senders = 2 + plan.recordsPerSecond() / RECORDS_OF_A_SENDER;
@@ -156,7 +159,9 @@ public final class Workload implements AutoCloseable {
                 metadataFile,
                 scene.meter().samples(),
                 crew.skipped(),
-                nothingCut && caughtUp && complete);
+                nothingCut && caughtUp && complete,
+                observer.stalls(),
+                List.copyOf(scene.problems()));
     }
 
     /// Transactions choose their partitions by chance: one that none has come to since the last
@@ -175,7 +180,7 @@ public final class Workload implements AutoCloseable {
     private boolean awaitLogEnds() {
         try (var consumer =
                 new KafkaConsumer<>(
-                        ClientSettings.consumer(plan.bootstrap(), "log-ends"),
+                        ClientSettings.consumer(plan, "log-ends"),
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
             return LogEnds.await(consumer, scene.keys(), LOST_AFTER);
@@ -206,6 +211,7 @@ public final class Workload implements AutoCloseable {
     @Override
     public void close() {
         crew.close();
+        observer.close();
         scene.meter().close();
         history.close();
         metadataHistory.close();

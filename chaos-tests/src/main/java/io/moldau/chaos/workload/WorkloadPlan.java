@@ -1,6 +1,7 @@
 package io.moldau.chaos.workload;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
@@ -14,6 +15,7 @@ import java.util.Set;
 /// @param partitions of each
 /// @param replicationFactor of each
 /// @param topicSettings of each, such as `min.insync.replicas`
+/// @param security client settings for TLS and SASL; empty for plaintext
 public record WorkloadPlan(
         String bootstrap,
         Path folder,
@@ -23,9 +25,21 @@ public record WorkloadPlan(
         int partitions,
         short replicationFactor,
         Map<String, String> topicSettings,
-        Set<WorkloadKind> kinds) {
+        Set<WorkloadKind> kinds,
+        Map<String, String> security) {
     public WorkloadPlan {
         topicSettings = Map.copyOf(topicSettings);
         kinds = Set.copyOf(kinds);
+        security = Map.copyOf(security);
+    }
+
+    /// How long a `read_committed` consumer may stall by the settings of the clients: an abandoned
+    /// transaction blocks it until it times out.
+    public Duration stallAllowance() {
+        return Duration.ofMillis(ClientSettings.FAILOVER_MS)
+                .plusMillis(
+                        kinds.contains(WorkloadKind.TXN)
+                                ? ClientSettings.TRANSACTION_TIMEOUT_MS
+                                : 0);
     }
 }

@@ -48,7 +48,9 @@ class DrillJsonTest {
     @Test
     void saysAllThatThePageHasInOneLine() {
         // given
-        var result = new Drill.Result(report(Map.of("lost-write", 1L), List.of("x")), "never");
+        var result =
+                new Drill.Result(
+                        report(Map.of("lost-write", 1L), List.of("x")), "never", 3 * SECOND);
 
         // when
         var line = DrillJson.of(result);
@@ -63,6 +65,7 @@ class DrillJsonTest {
                                 + "\"anomalies\":{\"lost-write\":1},"
                                 + "\"worstUnavailabilityS\":2.250,\"recoveryP50S\":1.000,"
                                 + "\"recoveryP99S\":2.000,\"recoveryMaxS\":2.000,"
+                                + "\"longestStallS\":3.000,"
                                 + "\"wholeAgain\":\"never\",\"problems\":[\"x\"],"
                                 + "\"skipped\":[\"disk-full: no\\u000areason\"],"
                                 + "\"replay\":\"moldau chaos run --target-name 'a \\\"good\\\" one'\"}");
@@ -70,7 +73,7 @@ class DrillJsonTest {
 
     @Test
     void aRunPassedWhenNothingWasFoundAndItDidWhatItPlanned() {
-        assertThat(DrillJson.of(new Drill.Result(report(Map.of(), List.of()), "")))
+        assertThat(DrillJson.of(new Drill.Result(report(Map.of(), List.of()), "", 0)))
                 .contains("\"passed\":true")
                 .contains("\"anomalies\":{}")
                 .contains("\"problems\":[]");

@@ -83,7 +83,8 @@ class PlantedBugsIT {
                 bug.plant(folder.resolve("broken")),
                 bug.settings(),
                 Optional.empty(),
-                "planted bug: " + bug);
+                "planted bug: " + bug,
+                false);
     }
 
     private static DrillPlan withSeed(DrillPlan plan, long seed) {
@@ -101,6 +102,7 @@ class PlantedBugsIT {
                 plan.executable(),
                 plan.overrides(),
                 plan.target(),
-                plan.replay());
+                plan.replay(),
+                plan.secure());
     }
 }

@@ -101,6 +101,7 @@ class SendLaneTest {
     }
 
     private WorkloadPlan plan() {
-        return new WorkloadPlan("127.0.0.1:1", folder, 1, 100, 1, 1, (short) 1, Map.of(), Set.of());
+        return new WorkloadPlan(
+                "127.0.0.1:1", folder, 1, 100, 1, 1, (short) 1, Map.of(), Set.of(), Map.of());
     }
 }

@@ -67,6 +67,7 @@ class WorkloadIT {
                 6,
                 (short) 3,
                 Map.of("min.insync.replicas", "2"),
-                WorkloadKind.usual());
+                WorkloadKind.usual(),
+                Map.of());
     }
 }

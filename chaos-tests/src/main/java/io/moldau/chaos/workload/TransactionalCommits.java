@@ -1,0 +1,59 @@
+package io.moldau.chaos.workload;
+
+import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+
+/// Commits the offsets of one group member in transactions. Not thread-safe.
+final class TransactionalCommits implements AutoCloseable {
+    /// How the Java client reports an error code that the request must not receive.
+    private static final String UNEXPECTED_ERROR = "Unexpected error in";
+
+    private final Scene scene;
+    private final String name;
+    private @Nullable KafkaProducer<byte[], byte[]> producer;
+
+    TransactionalCommits(Scene scene, String name) {
+        this.scene = scene;
+        this.name = name;
+    }
+
+    /// @throws KafkaException the offsets may not be committed; the next call uses a new producer
+    void commit(Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata member) {
+        try {
+            if (producer == null) {
+                producer =
+                        new KafkaProducer<>(
+                                ClientSettings.transactional(scene.plan(), name),
+                                new ByteArraySerializer(),
+                                new ByteArraySerializer());
+                producer.initTransactions();
+            }
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(offsets, member);
+            producer.commitTransaction();
+        } catch (KafkaException failure) {
+            close();
+            var error = PollStep.failed(failure).error();
+            if (error.contains(UNEXPECTED_ERROR)) {
+                scene.problems().add("a transactional offset commit failed fatally: " + error);
+            }
+            throw failure;
+        }
+    }
+
+    /// Leaves an open transaction for the broker to abort.
+    @Override
+    public void close() {
+        if (producer != null) {
+            producer.close(Duration.ZERO);
+            producer = null;
+        }
+    }
+}
