@@ -3,6 +3,7 @@ package io.moldau.chaos.limits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -157,7 +158,9 @@ record LargeRequest(ApiKeys key, short version, String path) {
                 case "INT64" -> 0L;
                 case "FLOAT64" -> 1.0;
                 case "UUID" ->
-                        distinct && key != ApiKeys.METADATA ? new Uuid(1, index) : Uuid.ZERO_UUID;
+                        distinct && key != ApiKeys.METADATA
+                                ? new Uuid(1, new SplittableRandom(index).nextLong())
+                                : Uuid.ZERO_UUID;
                 default -> type.endsWith("BYTES") ? ByteBuffer.allocate(0) : MemoryRecords.EMPTY;
             };
         }

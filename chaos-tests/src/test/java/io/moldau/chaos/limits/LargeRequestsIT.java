@@ -119,7 +119,7 @@ class LargeRequestsIT {
         var frame =
                 new LargeRequest(ApiKeys.API_VERSIONS, (short) 0, ".")
                         .write(buffer, 0, LargeRequest.Entries.EMPTY);
-        var body = ByteBuffer.wrap(exchange(frame.array(), frame.limit())).position(Integer.BYTES);
+        var body = ByteBuffer.wrap(exchange(buffer.array(), frame.limit())).position(Integer.BYTES);
         var requests = new ArrayList<LargeRequest>();
         for (var api :
                 new ApiVersionsResponseData(new ByteBufferAccessor(body), (short) 0).apiKeys()) {
@@ -137,7 +137,7 @@ class LargeRequestsIT {
             throws Exception {
         var frame = request.write(buffer, count, entries);
         long begun = System.nanoTime();
-        var sent = new FutureTask<>(() -> exchange(frame.array(), frame.limit()) != null);
+        var sent = new FutureTask<>(() -> exchange(buffer.array(), frame.limit()) != null);
         Thread.ofPlatform().start(sent);
         long otherClientMs = 0;
         do {
