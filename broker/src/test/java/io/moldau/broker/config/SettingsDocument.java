@@ -49,6 +49,7 @@ final class SettingsDocument {
         broker(text, "Delegation tokens", TokenSettings.ALL);
         broker(text, "Access control", AccessSettings.ALL);
         broker(text, "Quotas", QuotaSettings.ALL);
+        broker(text, "Limits", LimitSettings.ALL);
         broker(text, "Metrics", MetricsSettings.ALL);
         broker(text, "Topics", LogSettings.TOPICS);
         broker(text, "Records", LogSettings.RECORDS);
