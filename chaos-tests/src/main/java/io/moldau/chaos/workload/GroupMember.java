@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -93,6 +94,7 @@ final class GroupMember extends ClientThread {
         private final int process;
         private final KafkaConsumer<byte[], byte[]> consumer;
         private final List<Rebalance> rebalances = new ArrayList<>();
+        private OptionalLong firstCommitNanos = OptionalLong.empty();
 
         /// What was read of the own partitions and is not known to be committed.
         private final Map<TopicPartition, OffsetAndMetadata> due = new HashMap<>();
@@ -107,8 +109,7 @@ final class GroupMember extends ClientThread {
         /// @return whether it left in order
         private boolean liveUntilTheEnd() {
             subscribe();
-            long joinedNanos = System.nanoTime();
-            while (goesOn() && System.nanoTime() - joinedNanos < membership.toNanos()) {
+            while (goesOn() && !isDueToLeave()) {
                 if (!poll()) {
                     return true;
                 }
@@ -118,6 +119,12 @@ final class GroupMember extends ClientThread {
                 scene.history().crash(process, Notes.ofGroup(group));
             }
             return !crashed;
+        }
+
+        /// Counted from the first commit, because joining may take long on a busy machine.
+        private boolean isDueToLeave() {
+            return firstCommitNanos.isPresent()
+                    && System.nanoTime() - firstCommitNanos.getAsLong() > membership.toNanos();
         }
 
         /// @param inOrder leaves the group; else the group learns by the session timeout
@@ -189,6 +196,9 @@ final class GroupMember extends ClientThread {
             } catch (KafkaException e) {
                 error.append(e.getClass().getSimpleName());
                 return List.of();
+            }
+            if (firstCommitNanos.isEmpty()) {
+                firstCommitNanos = OptionalLong.of(System.nanoTime());
             }
             var commits = new ArrayList<Commit>();
             due.forEach((partition, position) -> {
