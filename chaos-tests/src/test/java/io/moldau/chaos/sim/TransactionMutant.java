@@ -42,7 +42,7 @@ public enum TransactionMutant implements Rules {
     FORGETS_OFFSETS(TransactionMutant::withoutOffsets),
     /// Commits the offsets of a transaction that is given up.
     MOVES_OFFSETS_ALL_THE_SAME(TransactionMutant::offsetsOfTheAborted),
-    /// Takes a marker for that of the producer's next epoch as well.
+    /// Counts a marker that is not reported yet for the producer's next transaction as well.
     MARKS_THE_WRONG_EPOCH(TransactionMutant::nextEpochToo),
     /// Forgets to mark a partition that another leader has taken over.
     FORGETS_A_PARTITION_AT_A_TAKEOVER(TransactionMutant::withoutTakenOver),
@@ -163,11 +163,13 @@ public enum TransactionMutant implements Rules {
 
     private static CompletableFuture<Outcome> nextEpochToo(
             MetadataStore store, MetadataCommand command) {
-        if (command instanceof NoteMarkers(var markers)) {
-            var wrong =
-                    markers.stream()
-                            .map(marker -> new Marker(next(marker.producer()), marker.partition()));
-            var _ = store.submit(new NoteMarkers(wrong.toList()));
+        if (command instanceof EndTransaction end && end.producer().epoch() > 0) {
+            var producer = end.producer();
+            var previous = new ProducerEpoch(producer.producerId(), (short) (producer.epoch() - 1));
+            var decided = store.image().transactions().decided(previous);
+            if (decided != null) {
+                return forgetting(store, command, decided.unmarked()::contains);
+            }
         }
         return store.submit(command);
     }
