@@ -51,6 +51,7 @@ public final class Bootstrap {
     private final Set<PeerAddress> underWay = new HashSet<>();
     private volatile Greeting greeting;
     private long reportAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPORT_AFTER_MS);
+    private long askAtNanos = System.nanoTime();
     private String reported = "";
 
     /// What the operator asks of the node.
@@ -120,7 +121,14 @@ public final class Bootstrap {
         }
     }
 
+    /// At most once per interval: a request to a closed port fails at once, and repeating it
+    /// immediately would occupy a processor.
     private void askThoseThatAreIdle() {
+        long now = System.nanoTime();
+        if (now - askAtNanos < 0) {
+            return;
+        }
+        askAtNanos = now + TimeUnit.MILLISECONDS.toNanos(ASK_INTERVAL_MS);
         for (var address : discovery.addresses()) {
             if (underWay.add(address)) {
                 var _ =
