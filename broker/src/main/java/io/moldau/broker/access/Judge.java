@@ -52,7 +52,10 @@ final class Judge {
         }
         return any
                 ? new Verdict.NothingAllows()
-                : new Verdict.NoRules(allowsEveryone && !question.resource().name().isEmpty());
+                : new Verdict.NoRules(
+                        allowsEveryone
+                                && !question.resource().name().isEmpty()
+                                && !question.resource().equals(Resource.NAMELESS_TOPIC));
     }
 
     /// All that match the name, the most exact first.

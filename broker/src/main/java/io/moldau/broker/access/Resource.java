@@ -7,8 +7,9 @@ import org.apache.kafka.common.resource.ResourceType;
 public record Resource(ResourceType type, String name) {
     public static final Resource CLUSTER = new Resource(ResourceType.CLUSTER, "kafka-cluster");
 
-    /// A topic of which only the id is known.
-    public static final Resource NAMELESS_TOPIC = topic("");
+    /// A topic of which only the id is known. No request can contain this name, because an unpaired
+    /// surrogate has no encoding in UTF-8.
+    public static final Resource NAMELESS_TOPIC = topic("\uD800");
 
     public static Resource topic(String name) {
         return new Resource(ResourceType.TOPIC, name);
@@ -26,7 +27,9 @@ public record Resource(ResourceType type, String name) {
     public Errors error() {
         return switch (type) {
             case TOPIC ->
-                    name.isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.TOPIC_AUTHORIZATION_FAILED;
+                    equals(NAMELESS_TOPIC)
+                            ? Errors.UNKNOWN_TOPIC_ID
+                            : Errors.TOPIC_AUTHORIZATION_FAILED;
             case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;
             case TRANSACTIONAL_ID -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
             case DELEGATION_TOKEN, USER -> Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED;

@@ -9,6 +9,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// `AlterUserScramCredentials`, API key 51, version 0 (KIP-554).
 ///
@@ -47,11 +48,11 @@ public final class AlterUserScramCredentialsHandler
     private static AlterUserScramCredentialsResult result(String name, Outcome outcome) {
         return outcome instanceof Outcome.Refused(var error, var message)
                 ? result(name, error, message)
-                : new AlterUserScramCredentialsResult().setUser(name);
+                : result(name, Errors.NONE, null);
     }
 
     private static AlterUserScramCredentialsResult result(
-            String name, Errors error, String message) {
+            String name, Errors error, @Nullable String message) {
         return new AlterUserScramCredentialsResult()
                 .setUser(name)
                 .setErrorCode(error.code())

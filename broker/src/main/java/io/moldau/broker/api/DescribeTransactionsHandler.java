@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.coordinator.CoordinatorSeat;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.TransactionImage;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
@@ -84,6 +86,16 @@ public final class DescribeTransactionsHandler
                 byTopic.computeIfAbsent(name, _ -> new ArrayList<>()).add(partition.partition());
             }
         }
+        // In Kafka, offsets are records in the partition of the group's coordinator.
+        transaction.open().offsets().keySet().stream()
+                .flatMap(group -> CoordinatorSeat.of(group, image).stream())
+                .map(CoordinatorSeat::partition)
+                .distinct()
+                .forEach(
+                        byTopic.computeIfAbsent(
+                                        Topic.GROUP_METADATA_TOPIC_NAME, _ -> new ArrayList<>())
+                                ::add);
+        byTopic.values().removeIf(List::isEmpty);
         byTopic.values().forEach(indexes -> indexes.sort(null));
         return byTopic;
     }

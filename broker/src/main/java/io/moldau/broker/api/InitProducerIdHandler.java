@@ -86,11 +86,16 @@ public final class InitProducerIdHandler
                             case Outcome.Refused(var error, _) ->
                                     refused(
                                             TransactionErrors.since(
-                                                    FENCED_VERSION, context, error));
+                                                    FENCED_VERSION, context, asFenced(error)));
                             case Outcome.Accepted other ->
                                     throw new IllegalStateException(
                                             "beginning a producer came to " + other);
                         });
+    }
+
+    /// Clients do not expect INVALID_PRODUCER_ID_MAPPING in this response.
+    private static Errors asFenced(Errors error) {
+        return error == Errors.INVALID_PRODUCER_ID_MAPPING ? Errors.PRODUCER_FENCED : error;
     }
 
     private static InitProducerIdResponseData begun(ProducerEpoch producer) {

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// - v7: records compressed by zstd (KIP-110)
 /// - v8: which records of a batch were refused, and why (KIP-467)
 /// - v10: the leader's address along with NOT_LEADER_OR_FOLLOWER (KIP-951)
+/// - v11: TRANSACTION_ABORTABLE (KIP-890); [VersionedErrors] replaces it in earlier versions
 /// - v12: writing to a partition makes it part of the producer's transaction (KIP-890)
 /// - v13: topics by id (KIP-516)
 ///
@@ -109,10 +110,14 @@ public final class ProduceHandler
             return CompletableFuture.completedFuture(
                     refused(context, request, Errors.INVALID_PRODUCER_ID_MAPPING));
         }
+        var existing = partitionsOf(items);
+        if (existing.isEmpty()) {
+            return append(context, request, items); // Rejects each batch, and opens no transaction.
+        }
         return transactions.enter(
                 request.transactionalId(),
                 producer,
-                partitionsOf(items),
+                existing,
                 context.apiVersion() >= JOINS_VERSION,
                 error ->
                         error == Errors.NONE
@@ -294,7 +299,11 @@ public final class ProduceHandler
                 if (TELL_WHERE_THE_LOG_BEGINS.contains(refused.error())) {
                     answer.setLogStartOffset(item.logStartOffset());
                 }
-                yield refusedAnswer(answer, refused);
+                refusedAnswer(answer, refused);
+                // The partition is not in the transaction. The producer can abort and continue.
+                yield refused.error() == Errors.INVALID_TXN_STATE && item.isTransactional()
+                        ? answer.setErrorCode(Errors.TRANSACTION_ABORTABLE.code())
+                        : answer;
             }
         };
     }

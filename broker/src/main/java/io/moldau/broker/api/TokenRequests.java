@@ -33,9 +33,12 @@ public record TokenRequests(
         return tokens.areServed() ? Errors.NONE : Errors.DELEGATION_TOKEN_AUTH_DISABLED;
     }
 
-    /// @param given by the client; nothing or less for the broker's own
-    long renewedForMs(long given) {
-        return given > 0 ? given : settings.get().getLong("delegation.token.expiry.time.ms");
+    /// The period for which a token is renewed: `delegation.token.expiry.time.ms` at most.
+    ///
+    /// @param requestedMs zero or less for the maximum
+    long renewedForMs(long requestedMs) {
+        long maxMs = settings.get().getLong("delegation.token.expiry.time.ms");
+        return requestedMs > 0 ? Math.min(requestedMs, maxMs) : maxMs;
     }
 
     /// When something ends that begins now, as late as there are times.

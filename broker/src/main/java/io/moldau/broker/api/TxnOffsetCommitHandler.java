@@ -8,9 +8,11 @@ import io.moldau.metadata.MetadataCommand.CommitInTransaction;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetBlock;
+import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.Uuid;
@@ -31,12 +33,22 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v2: the leader epoch of what was consumed (KIP-320)
 /// - v3: flexible versions; the group's member and generation (KIP-447)
+/// - v4: TRANSACTION_ABORTABLE (KIP-890)
 /// - v5: the group need not be announced by AddOffsetsToTxn (KIP-890)
 /// - v6: topic ids in the place of names (KIP-1319)
 public final class TxnOffsetCommitHandler
         implements RequestHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
+    private static final short ABORTABLE_VERSION = 4;
     private static final short JOINS_VERSION = 5;
     private static final short TOPIC_ID_VERSION = 6;
+
+    private static final Set<Errors> MEMBER_ERRORS =
+            Set.of(
+                    Errors.FENCED_INSTANCE_ID,
+                    Errors.GROUP_ID_NOT_FOUND,
+                    Errors.ILLEGAL_GENERATION,
+                    Errors.STALE_MEMBER_EPOCH,
+                    Errors.UNKNOWN_MEMBER_ID);
 
     private final GroupCoordinator groups;
     private final MetadataStore store;
@@ -103,7 +115,31 @@ public final class TxnOffsetCommitHandler
                                                 context.apiVersion() >= JOINS_VERSION,
                                                 OffsetBlock.of(commit),
                                                 nowMs)))
-                .thenApply(outcome -> inOwnForm(commits.answer(outcome)));
+                .thenCompose(outcome -> joinIfRejected(context, request, outcome))
+                .thenApply(outcome -> inOwnForm(commits.answer(asAbortable(context, outcome))));
+    }
+
+    /// In Kafka the group joins the transaction before it checks the member. So the transaction is
+    /// open after a rejected commit too, and a fenced producer gets that error first.
+    private CompletableFuture<Outcome> joinIfRejected(
+            RequestContext context, TxnOffsetCommitRequestData request, Outcome outcome) {
+        if (context.apiVersion() < JOINS_VERSION
+                || !MEMBER_ERRORS.contains(TransactionErrors.of(outcome))) {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
+        return transactions
+                .join(request.transactionalId(), producer, List.of(), List.of(request.groupId()))
+                .thenApply(joined -> joined instanceof Outcome.Refused ? joined : outcome);
+    }
+
+    /// A producer can recover from a group that is not part of its transaction by aborting.
+    private static Outcome asAbortable(RequestContext context, Outcome outcome) {
+        return outcome instanceof Outcome.Refused(var error, var message)
+                        && error == Errors.INVALID_TXN_STATE
+                        && context.apiVersion() >= ABORTABLE_VERSION
+                ? new Outcome.Refused(Errors.TRANSACTION_ABORTABLE, message)
+                : outcome;
     }
 
     private static OffsetCommitRequestTopic asCommit(TxnOffsetCommitRequestTopic topic) {

@@ -24,6 +24,10 @@ final class UserWish {
 
     private UserWish(String name) {
         this.name = name;
+        if (name.isEmpty()) {
+            refusal =
+                    new Outcome.Refused(Errors.UNACCEPTABLE_CREDENTIAL, "The user name is empty.");
+        }
     }
 
     /// Users in the order in which the request names them first.

@@ -117,7 +117,7 @@ final class ClassicCalls {
         if (settings.consumers().migration() == MigrationPolicy.DISABLED
                 || !join.protocolType().equals(Subscriptions.CONSUMER)
                 || subscription.isEmpty()
-                || !host.group.classics().fits(join.memberId(), names)) {
+                || !host.group.classics().fits(names)) {
             return Errors.INCONSISTENT_GROUP_PROTOCOL;
         }
         if (join.memberId().isEmpty()) {

@@ -8,6 +8,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import io.moldau.broker.access.Resource;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// FindCoordinator: DESCRIBE on each group or transactional id, and CLUSTER_ACTION on the cluster
@@ -25,7 +26,11 @@ final class CoordinatorNeeds {
             if (request.keyType() == CoordinatorType.SHARE.id()) {
                 return SHARE.apply(call, request, next);
             }
-            return request.coordinatorKeys().isEmpty()
+            if (request.keyType() != CoordinatorType.GROUP.id()
+                    && request.keyType() != CoordinatorType.TRANSACTION.id()) {
+                return next.apply(request); // The handler rejects an unknown type.
+            }
+            return call.client().apiVersion() < FindCoordinatorRequest.MIN_BATCHED_VERSION
                     ? ONE.apply(call, request, next)
                     : many(request).apply(call, request, next);
         };

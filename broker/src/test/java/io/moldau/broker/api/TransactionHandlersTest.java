@@ -288,7 +288,7 @@ class TransactionHandlersTest {
         var next = send(ANNOUNCED, producer, 1);
 
         // then
-        assertThat(List.of(unannounced, afterwards)).containsOnly(Errors.INVALID_TXN_STATE);
+        assertThat(List.of(unannounced, afterwards)).containsOnly(Errors.TRANSACTION_ABORTABLE);
         assertThat(List.of(announced, sent, next)).containsOnly(Errors.NONE);
         assertThat(stableEnd()).isEqualTo(2);
     }
@@ -342,7 +342,7 @@ class TransactionHandlersTest {
         end(3, producer, true);
 
         // then
-        assertThat(unannounced).isEqualTo(Errors.INVALID_TXN_STATE);
+        assertThat(unannounced).isEqualTo(Errors.TRANSACTION_ABORTABLE);
         assertThat(error(announced.errorCode())).isEqualTo(Errors.NONE);
         assertThat(committed).isEqualTo(Errors.NONE);
         assertThat(committed(true).committedOffset()).isEqualTo(42);
@@ -365,6 +365,53 @@ class TransactionHandlersTest {
         assertThat(states.getFirst().topics().find("t").partitions()).containsExactly(0);
         assertThat(error(states.getLast().errorCode()))
                 .isEqualTo(Errors.TRANSACTIONAL_ID_NOT_FOUND);
+    }
+
+    @Test
+    void aRejectedOffsetCommitOpensTheTransactionAsInKafka() {
+        // given
+        var producer = begin();
+
+        // when
+        commitOffset(5, producer, 42, 7);
+
+        // then
+        assertThat(error(end(5, producer, true).errorCode())).isEqualTo(Errors.NONE);
+        assertThat(committed(true).committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void aProduceRequestForAnUnknownTopicOpensNoTransaction() {
+        // given
+        var producer = begin();
+
+        // when
+        var error = send(IMPLIED, producer, 0, "unknown");
+
+        // then
+        assertThat(error).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(error(end(5, producer, true).errorCode())).isEqualTo(Errors.INVALID_TXN_STATE);
+    }
+
+    @Test
+    void initProducerIdWithAnotherProducerIdIsFenced() {
+        // given
+        var producer = begin();
+        var handler =
+                new InitProducerIdHandler(
+                        new ProducerIds(TransactionRig.NODE, metadata), rig.transactions);
+        var request =
+                new InitProducerIdRequestData()
+                        .setTransactionalId(ID)
+                        .setTransactionTimeoutMs(60_000)
+                        .setProducerId(producer.producerId() + 1)
+                        .setProducerEpoch(producer.epoch());
+
+        // when
+        var response = call(handler, 5, request);
+
+        // then
+        assertThat(error(response.errorCode())).isEqualTo(Errors.PRODUCER_FENCED);
     }
 
     /// `kafka-transactions abort` names one partition; the others are not left with half of it.

@@ -10,8 +10,10 @@ import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateDelegationTokenOptions;
+import org.apache.kafka.clients.admin.RenewDelegationTokenOptions;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
@@ -98,6 +100,21 @@ class TokenClientsTest {
                 // Only ann may ask for this.
                 assertThat(bearer.describeAcls(AclBindingFilter.ANY).values().get()).isEmpty();
             }
+        }
+    }
+
+    @Test
+    void aRenewalLastsNoLongerThanTheExpiryTimeOfTheBroker() throws Exception {
+        try (var ann = ann()) {
+            var token = ann.createDelegationToken().delegationToken().get();
+            var threeDays =
+                    new RenewDelegationTokenOptions().renewTimePeriodMs(TimeUnit.DAYS.toMillis(3));
+
+            long expiryMs =
+                    ann.renewDelegationToken(token.hmac(), threeDays).expiryTimestamp().get();
+
+            assertThat(expiryMs)
+                    .isLessThanOrEqualTo(System.currentTimeMillis() + TimeUnit.DAYS.toMillis(1));
         }
     }
 

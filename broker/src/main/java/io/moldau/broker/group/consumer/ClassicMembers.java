@@ -47,7 +47,7 @@ public final class ClassicMembers {
         return Errors.NONE;
     }
 
-    private Errors check(GenerationMember who) {
+    Errors check(GenerationMember who) {
         var error = members.refusal(who.memberId(), who.instanceId());
         if (error != Errors.NONE) {
             return error;
@@ -66,18 +66,18 @@ public final class ClassicMembers {
         if (holder != null && !holder.id.equals(memberId)) {
             return Errors.FENCED_INSTANCE_ID;
         }
+        if (holder == null && instanceId.isPresent()) {
+            return Errors.UNKNOWN_MEMBER_ID;
+        }
         return members.get(memberId) == null && !owned.isEmpty()
                 ? Errors.UNKNOWN_MEMBER_ID
                 : Errors.NONE;
     }
 
-    /// Whether one of these is offered by all others as well: one day they may be among themselves.
-    public boolean fits(String memberId, Collection<String> protocols) {
+    /// Whether all current members support one of the protocols, as a classic group requires.
+    public boolean fits(Collection<String> protocols) {
         return protocols.stream()
-                .anyMatch(name ->
-                        members.all().stream()
-                                .filter(member -> !member.id.equals(memberId))
-                                .allMatch(member -> member.offers(name)));
+                .anyMatch(name -> members.all().stream().allMatch(member -> member.offers(name)));
     }
 
     /// What a member said when it joined.

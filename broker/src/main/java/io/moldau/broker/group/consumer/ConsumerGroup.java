@@ -111,27 +111,33 @@ public final class ConsumerGroup {
             ConsumerGroupSettings current,
             long nowMs) {
         settings = current;
-        return inOneEpoch(
-                topics,
-                () ->
-                        switch (beat.memberEpoch()) {
-                            case Heartbeat.LEAVING, Heartbeat.AWAY -> onLeave(beat, nowMs);
-                            case Heartbeat.JOINING -> onJoin(beat, resolved, topics, nowMs);
-                            default -> onReport(beat, resolved, topics, nowMs);
-                        });
+        try {
+            return switch (beat.memberEpoch()) {
+                case Heartbeat.LEAVING, Heartbeat.AWAY -> onLeave(beat, topics, nowMs);
+                case Heartbeat.JOINING -> onJoin(beat, resolved, topics, nowMs);
+                default -> onReport(beat, resolved, topics, nowMs);
+            };
+        } finally {
+            target.endRequest();
+        }
     }
 
     /// Runs one request. Its changes, and those of the topics, increment the group epoch once.
     public <T> T inOneEpoch(Topics topics, Supplier<T> request) {
         try {
-            if (!target.hasSeenTopics()) {
-                regexes.estimate(topics);
-            }
-            target.see(topics).ifPresent(this::outdate);
+            refreshTopics(topics);
             return request.get();
         } finally {
             target.endRequest();
         }
+    }
+
+    /// May increment the group epoch, so it must not be called for a rejected request.
+    private void refreshTopics(Topics topics) {
+        if (!target.hasSeenTopics()) {
+            regexes.estimate(topics);
+        }
+        target.see(topics).ifPresent(this::outdate);
     }
 
     private Answer onJoin(
@@ -148,6 +154,7 @@ public final class ConsumerGroup {
                         Errors.GROUP_MAX_SIZE_REACHED,
                         "The group has %s members, as many as it may.".formatted(members.size()));
             }
+            refreshTopics(topics);
             if (members.size() == 0) {
                 stateSinceMs = nowMs;
             }
@@ -166,6 +173,7 @@ public final class ConsumerGroup {
                         "The static member %s is in use by %s."
                                 .formatted(beat.instanceId().orElse(""), known.id));
             }
+            refreshTopics(topics);
             known = replace(known, beat.memberId());
         }
         return go(known, beat, resolved, topics, nowMs);
@@ -228,6 +236,7 @@ public final class ConsumerGroup {
             @Nullable ResolvedRegex resolved,
             Topics topics,
             long nowMs) {
+        refreshTopics(topics);
         var before = member.subscription;
         var assignorBefore = member.assignor;
         if (updateMember(member, beat, resolved, topics)) {
@@ -302,7 +311,7 @@ public final class ConsumerGroup {
                 .ifPresent(moves -> diary.close(nowMs, target.epoch(), members.size(), moves));
     }
 
-    private Answer onLeave(Heartbeat goodbye, long nowMs) {
+    private Answer onLeave(Heartbeat goodbye, Topics topics, long nowMs) {
         var error = members.refusal(goodbye.memberId(), goodbye.instanceId());
         if (error != Errors.NONE) {
             return Answer.refused(error, "There is no such member.");
@@ -318,6 +327,7 @@ public final class ConsumerGroup {
             member.assignmentEpochs.replaceAll((_, _) -> 0);
             members.changed(member);
         } else {
+            refreshTopics(topics);
             remove(member, member.cause(Kind.LEFT, "left"), nowMs);
         }
         return Answer.gone(goodbye);
@@ -366,6 +376,10 @@ public final class ConsumerGroup {
     public Errors classicHeartbeat(
             GenerationMember who, Topics topics, ConsumerGroupSettings current, long nowMs) {
         settings = current;
+        var error = classics.check(who);
+        if (error != Errors.NONE) {
+            return error;
+        }
         return inOneEpoch(
                 topics,
                 () -> {
