@@ -19,7 +19,6 @@
     <module>kafka-streams-3.9.1</module>
     <module>kafka-connect-4.3.1</module>
     <module>spring-kafka</module>
-    <module>kafka-server-4.3.1</module>
     <module>kafka-server-4.4.0</module>
     <module>kafka-tools-4.3.1</module>
     <module>kafka-tools-3.9.1</module>

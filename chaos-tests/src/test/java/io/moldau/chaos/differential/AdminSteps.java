@@ -184,7 +184,10 @@ final class AdminSteps {
 
     Step describeProducers() {
         var topic = draw.topic();
-        var partitions = draw.partitions(topic);
+        return describeProducers(topic, draw.partitions(topic));
+    }
+
+    Step describeProducers(String topic, List<Integer> partitions) {
         return draw.partitionStep(
                 "admin",
                 topic,
@@ -355,7 +358,10 @@ final class AdminSteps {
                 client,
                 ApiKeys.INIT_PRODUCER_ID,
                 (memory, version) -> {
-                    var request = new InitProducerIdRequestData().setTransactionTimeoutMs(60_000);
+                    var request =
+                            new InitProducerIdRequestData()
+                                    .setTransactionalId(null)
+                                    .setTransactionTimeoutMs(TransactionTracker.LONG_TIMEOUT_MS);
                     return version >= 3 && again
                             ? request.setProducerId(memory.producer(client).id())
                                     .setProducerEpoch(memory.producer(client).epoch())

@@ -21,6 +21,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -30,10 +32,11 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// A running cluster whose answers are compared. Not for several threads at once.
 final class Cluster implements AutoCloseable {
-    /// `offsets.topic.num.partitions`.
+    /// The number of partitions of `__consumer_offsets` and of `__transaction_state`.
     static final int COORDINATORS = 4;
 
     private static final long PATIENCE_NS = Duration.ofMinutes(5).toNanos();
@@ -50,14 +53,15 @@ final class Cluster implements AutoCloseable {
 
     private final String name;
     private final List<Integer> ports;
+    private final List<Integer> saslPorts;
     private final List<Connection> connections;
     private long count = System.currentTimeMillis();
 
     /// @param name for people
-    /// @param ports of its nodes, in the order of their ids, which begin with 1
-    Cluster(String name, List<Integer> ports) {
+    Cluster(String name, Listeners listeners) {
         this.name = name;
-        this.ports = List.copyOf(ports);
+        this.ports = listeners.plaintext();
+        this.saslPorts = listeners.sasl();
         this.connections = ports.stream().map(port -> new Connection(port, "settle")).toList();
         var topics = new CreateTopicsRequestData.CreatableTopicCollection();
         topics.add(
@@ -65,22 +69,25 @@ final class Cluster implements AutoCloseable {
                         .setName(counter)
                         .setNumPartitions(1)
                         .setReplicationFactor((short) 1));
-        topics.add(coordinators());
+        topics.add(coordinators(Topic.GROUP_METADATA_TOPIC_NAME));
+        topics.add(coordinators(Topic.TRANSACTION_STATE_TOPIC_NAME));
         connections
                 .getFirst()
                 .ask(
                         ApiKeys.CREATE_TOPICS,
                         new CreateTopicsRequestData().setTopics(topics),
                         (short) 5);
+        settle();
         awaitCoordinators();
+        awaitTransactions();
     }
 
-    /// The topic whose leaders coordinate the groups, placed so that it is the same nodes in every
-    /// cluster. Where it is there already nothing comes of it.
-    private CreateTopicsRequestData.CreatableTopic coordinators() {
+    /// An internal topic whose leaders are coordinators, assigned to the same nodes in every
+    /// cluster. Creating it again has no effect.
+    private CreateTopicsRequestData.CreatableTopic coordinators(String internalTopic) {
         var topic =
                 new CreateTopicsRequestData.CreatableTopic()
-                        .setName(Topic.GROUP_METADATA_TOPIC_NAME)
+                        .setName(internalTopic)
                         .setNumPartitions(-1)
                         .setReplicationFactor((short) -1);
         for (int i = 0; i < COORDINATORS; i++) {
@@ -113,11 +120,32 @@ final class Cluster implements AutoCloseable {
         }
     }
 
+    /// A new Moldau cluster serves transactions, users and consumer groups once it has finalized
+    /// its feature level.
+    private void awaitTransactions() {
+        long began = System.nanoTime();
+        var request =
+                new InitProducerIdRequestData()
+                        .setTransactionalId(counter)
+                        .setTransactionTimeoutMs(TransactionTracker.LONG_TIMEOUT_MS);
+        while (((InitProducerIdResponseData)
+                                askCoordinator(
+                                        CoordinatorType.TRANSACTION,
+                                        counter,
+                                        ApiKeys.INIT_PRODUCER_ID,
+                                        request,
+                                        (short) 4))
+                        .errorCode()
+                != 0) {
+            pause(began, "does not serve transactions");
+        }
+    }
+
     private void pause(long began, String trouble) {
         if (System.nanoTime() - began > PATIENCE_NS) {
             throw new IllegalStateException(name + " " + trouble);
         }
-        LockSupport.parkNanos(500_000);
+        LockSupport.parkNanos(2_000_000);
     }
 
     String name() {
@@ -126,6 +154,10 @@ final class Cluster implements AutoCloseable {
 
     List<Integer> ports() {
         return ports;
+    }
+
+    List<Integer> saslPorts() {
+        return saslPorts;
     }
 
     /// What it says that it serves, as far as Kafka's classes know it too.
@@ -220,12 +252,27 @@ final class Cluster implements AutoCloseable {
         return connections.getFirst().ask(key, request, version);
     }
 
-    /// The index of the node that coordinates a group.
-    int coordinator(String groupOnWire) {
+    /// Sends a request to the node with this index, as a super user.
+    ApiMessage ask(int node, ApiKeys key, ApiMessage request, short version) {
+        return connections.get(node).ask(key, request, version);
+    }
+
+    /// Sends a request to the coordinator of a group or a transactional id, as a super user.
+    ApiMessage askCoordinator(
+            CoordinatorType type,
+            String keyOnWire,
+            ApiKeys key,
+            ApiMessage request,
+            short version) {
+        return ask(coordinator(type, keyOnWire), key, request, version);
+    }
+
+    /// The index of the node that coordinates a group or a transactional id.
+    int coordinator(CoordinatorType type, String keyOnWire) {
         if (ports.size() == 1) {
             return 0;
         }
-        var question = new FindCoordinatorRequestData().setKey(groupOnWire);
+        var question = new FindCoordinatorRequestData().setKey(keyOnWire).setKeyType(type.id());
         var answer =
                 (FindCoordinatorResponseData) ask(ApiKeys.FIND_COORDINATOR, question, (short) 2);
         return Math.max(0, answer.nodeId() - 1);
@@ -241,7 +288,7 @@ final class Cluster implements AutoCloseable {
     void leaveGroup(String onWire, List<String> members) {
         var leaving = members.stream().map(id -> new MemberIdentity().setMemberId(id)).toList();
         connections
-                .get(coordinator(onWire))
+                .get(coordinator(CoordinatorType.GROUP, onWire))
                 .ask(
                         ApiKeys.LEAVE_GROUP,
                         new LeaveGroupRequestData().setGroupId(onWire).setMembers(leaving),

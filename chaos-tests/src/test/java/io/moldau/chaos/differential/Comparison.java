@@ -48,39 +48,58 @@ final class Comparison implements AutoCloseable {
         }
     }
 
+    /// @param compared the number of steps whose responses were compared
+    /// @param end why the remaining steps were not compared; empty if all were
+    record Result(int compared, String end, Optional<Finding> finding) {}
+
+    /// Runs each step on both clusters, until one differs or the clusters' states diverge.
+    ///
     /// @param number of which names are made; used once in the life of the clusters
-    Optional<Finding> run(List<Step> steps, long number, Times times) {
-        var expected =
-                CompletableFuture.supplyAsync(
-                        () -> exchanges(reference, steps, number, times), threads);
-        var actual =
-                CompletableFuture.supplyAsync(
-                        () -> exchanges(tested, steps, number, times), threads);
-        for (int i = 0; i < steps.size(); i++) {
-            var differences = Difference.between(expected.join().get(i), actual.join().get(i));
-            var unexplained =
-                    differences.stream()
-                            .filter(each -> !IntendedDifferences.explain(each))
-                            .toList();
-            if (!unexplained.isEmpty()) {
-                return Optional.of(new Finding(expected.join().subList(0, i + 1), unexplained));
+    Result run(List<Step> steps, long number, Times times) {
+        try (var kafka = new Session(reference, number, times);
+                var moldau = new Session(tested, number, times)) {
+            var before = new ArrayList<Exchange>();
+            for (var step : steps) {
+                var pending = CompletableFuture.supplyAsync(() -> moldau.carryOut(step), threads);
+                var expected = kafka.carryOut(step);
+                before.add(expected);
+                var result = compare(before, pending.join());
+                if (result.isPresent()) {
+                    return result.get();
+                }
             }
-            if (differences.stream().anyMatch(IntendedDifferences::isParting)) {
-                return Optional.empty(); // From here on the clusters have different tales to tell.
-            }
+            return new Result(steps.size(), "", Optional.empty());
         }
-        return Optional.empty();
     }
 
-    private static List<Exchange> exchanges(
-            Cluster cluster, List<Step> steps, long number, Times times) {
-        try (var session = new Session(cluster, number, times)) {
-            var exchanges = new ArrayList<Exchange>();
-            for (var step : steps) {
-                exchanges.add(session.carryOut(step));
-            }
-            return exchanges;
+    /// @return empty if the sequence continues
+    private static Optional<Result> compare(List<Exchange> before, Exchange actual) {
+        var expected = before.getLast();
+        int count = before.size();
+        var divergence = expected.divergence().or(actual::divergence);
+        if (divergence.isPresent()) {
+            return Optional.of(new Result(count - 1, divergence.get(), Optional.empty()));
         }
+        if (expected.targets().isAlternativeTo(actual.targets())) {
+            return Optional.of(
+                    new Result(count - 1, "equivalent target assignments", Optional.empty()));
+        }
+        var differences = new ArrayList<>(Difference.between(expected, actual));
+        Difference.ofTargets(expected, actual).ifPresent(differences::add);
+        var unexplained = IntendedDifferences.unexplained(differences);
+        if (!unexplained.isEmpty()) {
+            return Optional.of(
+                    new Result(
+                            count, "a difference", Optional.of(new Finding(before, unexplained))));
+        }
+        return differences.stream()
+                .filter(IntendedDifferences::isParting)
+                .findFirst()
+                .map(each ->
+                        new Result(
+                                count,
+                                "intended difference in " + each.key().name,
+                                Optional.empty()));
     }
 
     @Override

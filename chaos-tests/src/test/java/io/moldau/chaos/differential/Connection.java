@@ -1,5 +1,6 @@
 package io.moldau.chaos.differential;
 
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,8 +12,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -44,7 +43,7 @@ final class Connection implements AutoCloseable {
             socket.connect(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                     CONNECT_TIMEOUT_MS);
-            in = new DataInputStream(socket.getInputStream());
+            in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -124,17 +123,19 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /// Whether an answer has begun to come, within some time.
+    /// Whether a response begins to arrive, or the node closes the connection, within some time.
     boolean hasAnswer(long withinMs) {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
         try {
-            while (in.available() == 0) {
-                if (System.nanoTime() - endNanos > 0) {
-                    return false;
-                }
-                LockSupport.parkNanos(200_000);
+            if (withinMs == 0) {
+                return in.available() > 0;
             }
+            socket.setSoTimeout(Math.toIntExact(withinMs));
+            in.mark(1);
+            int _ = in.read();
+            in.reset();
             return true;
+        } catch (SocketTimeoutException _) {
+            return false;
         } catch (IOException closed) {
             return true;
         }

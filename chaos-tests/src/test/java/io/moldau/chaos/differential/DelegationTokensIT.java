@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -49,9 +48,7 @@ class DelegationTokensIT {
                 "Maven could not fetch Apache Kafka, so there is nothing to compare with");
         var home = Acceptance.emptied(Acceptance.work().resolve("tokens-kafka"));
         int asking = Acceptance.freePort();
-        try (var kafka =
-                        KafkaNodes.launch(
-                                home, 1, lines(), ",SASL_PLAINTEXT://127.0.0.1:" + asking);
+        try (var kafka = KafkaNodes.launch(home, 1, lines(), List.of(asking));
                 var moldau = moldau(folder)) {
             int open = kafka.awaitServing().getFirst();
 
@@ -64,11 +61,8 @@ class DelegationTokensIT {
     }
 
     private static List<String> lines() {
-        var protocols = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT";
-        return Stream.concat(
-                        SETTINGS.entrySet().stream()
-                                .map(setting -> setting.getKey() + "=" + setting.getValue()),
-                        Stream.of("listener.security.protocol.map=" + protocols))
+        return SETTINGS.entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -16,13 +17,15 @@ import org.apache.kafka.common.protocol.Errors;
 /// @param expected what Apache Kafka said
 /// @param actual what Moldau said
 /// @param asked the request's fields
+/// @param expectedResponse all fields of Kafka's response
 record Difference(
         ApiKeys key,
         short version,
         String field,
         String expected,
         String actual,
-        Map<String, String> asked) {
+        Map<String, String> asked,
+        Map<String, String> expectedResponse) {
     private static final String NOTHING = "(nothing)";
     private static final String SOMETHING = "(there)";
 
@@ -61,9 +64,28 @@ record Difference(
         return differences;
     }
 
+    /// The difference between the target assignments after a request, if there is one.
+    static Optional<Difference> ofTargets(Exchange expected, Exchange actual) {
+        return expected.targets().equals(actual.targets())
+                ? Optional.empty()
+                : Optional.of(
+                        of(
+                                expected,
+                                "(target assignment)",
+                                expected.targets().toString(),
+                                actual.targets().toString()));
+    }
+
     private static Difference of(Exchange asked, String field, String expected, String actual) {
         var step = asked.step();
-        return new Difference(step.key(), step.version(), field, expected, actual, asked.request());
+        return new Difference(
+                step.key(),
+                step.version(),
+                field,
+                expected,
+                actual,
+                asked.request(),
+                asked.answer());
     }
 
     /// What surrounds the errors with which Kafka says no more than that it failed.

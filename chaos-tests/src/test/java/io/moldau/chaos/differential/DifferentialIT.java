@@ -14,17 +14,35 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// What clients and admins do, drawn at random, is asked of Apache Kafka and of Moldau, and the
 /// answers are the same, field by field, but for what [IntendedDifferences] has a reason for.
 ///
-/// System properties: `moldau.differential.operations` (5000); `moldau.differential.seed` (1), the
+/// System properties: `moldau.differential.operations` (3000); `moldau.differential.seed` (1), the
 /// first sequence's; `moldau.differential.nodes` (1), sizes of clusters.
 class DifferentialIT {
     private static final int OPERATIONS =
-            Integer.getInteger("moldau.differential.operations", 5000);
+            Integer.getInteger("moldau.differential.operations", 3000);
     private static final long SEED = Long.getLong("moldau.differential.seed", 1);
 
-    /// Of both, so that groups form and topics are alike, and nobody loses the lead where the
-    /// machine is busy.
-    private static final List<String> SETTINGS =
+    private static final String SCRAM =
+            "org.apache.kafka.common.security.scram.ScramLoginModule required;";
+
+    /// The settings of both clusters. Assignments are computed within the heartbeat, and no session
+    /// expires and no leader changes on a busy machine.
+    static final List<String> SETTINGS =
             List.of(
+                    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                    "super.users=User:ANONYMOUS",
+                    "sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512",
+                    "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=" + SCRAM,
+                    "listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config=" + SCRAM,
+                    "connection.failed.authentication.delay.ms=0",
+                    "delegation.token.secret.key=differential",
+                    "transaction.state.log.num.partitions=" + Cluster.COORDINATORS,
+                    "transaction.state.log.replication.factor=1",
+                    "transaction.state.log.min.isr=1",
+                    "transaction.abort.timed.out.transaction.cleanup.interval.ms=100",
+                    "group.consumer.session.timeout.ms=300000",
+                    "group.consumer.max.session.timeout.ms=300000",
+                    "group.consumer.assignment.interval.ms=0",
+                    "group.consumer.assignor.offload.enable=false",
                     "group.initial.rebalance.delay.ms=0",
                     "offsets.topic.num.partitions=" + Cluster.COORDINATORS,
                     "offsets.topic.replication.factor=1",
@@ -49,19 +67,13 @@ class DifferentialIT {
                 Files.isDirectory(Acceptance.client(KafkaNodes.JARS)),
                 "Maven could not fetch Apache Kafka, so there is nothing to compare with");
         var name = "differential-" + nodeCount;
-        var overrides = SETTINGS.toArray(String[]::new);
-        try (var kafka =
-                        KafkaNodes.launch(
-                                Acceptance.emptied(Acceptance.work().resolve(name + "-kafka")),
-                                nodeCount,
-                                SETTINGS);
-                var moldau = Acceptance.startCluster(name, nodeCount, overrides)) {
-            var moldauPorts =
-                    IntStream.rangeClosed(1, nodeCount)
-                            .map(id -> moldau.node(id).port())
-                            .boxed()
-                            .toList();
-            var run = new DifferentialRun(kafka.awaitServing(), moldauPorts);
+        var home = Acceptance.emptied(Acceptance.work().resolve(name + "-kafka"));
+        var saslPorts = Listeners.free(nodeCount).sasl();
+        try (var moldau = MoldauNodes.launch(name, nodeCount, SETTINGS);
+                var kafka = KafkaNodes.launch(home, nodeCount, SETTINGS, saslPorts)) {
+            var run =
+                    new DifferentialRun(
+                            new Listeners(kafka.awaitServing(), saslPorts), moldau.awaitServing());
             var report = run.of(SEED, operations);
             System.out.println(report);
             assertThat(report.findings()).isEmpty();

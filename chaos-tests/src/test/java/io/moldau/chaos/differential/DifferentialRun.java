@@ -6,6 +6,8 @@ import io.moldau.chaos.run.Together;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -26,29 +28,32 @@ final class DifferentialRun {
     /// Records are as old as this: no clock makes them the future's, and no retention takes them.
     private static final long AGE_MS = TimeUnit.DAYS.toMillis(1);
 
-    private final List<Integer> kafka;
-    private final List<Integer> moldau;
+    private final Listeners kafka;
+    private final Listeners moldau;
     private final AtomicLong nextSeed = new AtomicLong();
 
     /// Names of things are made of it: each sequence that is run has its own, also on clusters that
     /// had others before.
     private final AtomicLong nextNumber = new AtomicLong(System.currentTimeMillis());
 
+    /// The number of compared responses.
     private final AtomicLong operations = new AtomicLong();
+
+    private final Map<String, Integer> endedEarly = new ConcurrentHashMap<>();
 
     private final Findings findings = new Findings(System.out::println);
 
     private Map<ApiKeys, Versions> versions = Map.of();
     private String notServed = "";
 
-    /// @param kafka ports of Apache Kafka's nodes
-    /// @param moldau ports of as many nodes of Moldau
-    DifferentialRun(List<Integer> kafka, List<Integer> moldau) {
+    /// Both clusters must have the same number of nodes.
+    DifferentialRun(Listeners kafka, Listeners moldau) {
         this.kafka = kafka;
         this.moldau = moldau;
     }
 
     /// @param notServed what Kafka advertises and Moldau does not
+    /// @param endedEarly the number of sequences that were not compared to their end, by reason
     /// @param fleeting how often each kind was seen that did not come again
     /// @param findings each with the few steps that show it; empty when all was as it should be
     record Report(
@@ -56,13 +61,20 @@ final class DifferentialRun {
             long operations,
             long seconds,
             String notServed,
+            Map<String, Integer> endedEarly,
             Map<String, Integer> fleeting,
             List<String> findings) {
         @Override
         public String toString() {
-            return "compared with Apache Kafka on %s node(s): %s operations in %s s, %s found\n  not served: %s\n  seen once, and not again in the same sequence: %s"
+            return "compared with Apache Kafka on %s node(s): %s operations in %s s, %s found\n  not served: %s\n  sequences ended early: %s\n  seen once, and not again in the same sequence: %s"
                     .formatted(
-                            nodeCount, operations, seconds, findings.size(), notServed, fleeting);
+                            nodeCount,
+                            operations,
+                            seconds,
+                            findings.size(),
+                            notServed,
+                            endedEarly,
+                            fleeting);
         }
     }
 
@@ -72,10 +84,11 @@ final class DifferentialRun {
         learnVersions();
         Together.each(IntStream.range(0, WORKERS).boxed().toList(), _ -> work(wanted));
         return new Report(
-                kafka.size(),
+                kafka.nodeCount(),
                 operations.get(),
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began),
                 notServed,
+                new TreeMap<>(endedEarly),
                 findings.fleeting(),
                 findings.all());
     }
@@ -105,22 +118,23 @@ final class DifferentialRun {
                 var comparison = new Comparison(reference, tested)) {
             while (operations.get() < wanted && findings.count() < FINDINGS_MAX) {
                 long seed = nextSeed.getAndIncrement();
-                var steps = Sequence.of(seed, versions, kafka.size());
-                var found = run(comparison, steps);
-                long done = operations.addAndGet(steps.size());
-                if (done % PROGRESS_OPERATIONS == 0) {
+                var steps = Sequence.of(seed, versions, kafka.nodeCount());
+                var result = run(comparison, steps);
+                long done = operations.addAndGet(result.compared());
+                if (!result.end().isEmpty()) {
+                    endedEarly.merge(result.end(), 1, Integer::sum);
+                }
+                if (done % PROGRESS_OPERATIONS < result.compared()) {
                     System.out.println(done + " operations, " + findings.count() + " found");
                 }
-                if (found != null) {
-                    keep(comparison, seed, steps, found);
-                }
+                result.finding().ifPresent(found -> keep(comparison, seed, steps, found));
             }
         }
     }
 
-    private Finding run(Comparison comparison, List<Step> steps) {
+    private Comparison.Result run(Comparison comparison, List<Step> steps) {
         var times = new Times(System.currentTimeMillis() - AGE_MS);
-        return comparison.run(steps, nextNumber.getAndIncrement(), times).orElse(null);
+        return comparison.run(steps, nextNumber.getAndIncrement(), times);
     }
 
     private void keep(Comparison comparison, long seed, List<Step> steps, Finding found) {
@@ -128,12 +142,14 @@ final class DifferentialRun {
         var needed = steps.subList(0, found.index() + 1);
         findings.add(
                 kind,
-                found.told(kind, seed, kafka.size()),
+                found.told(kind, seed, kafka.nodeCount()),
                 () -> comesAgain(comparison, needed, kind),
                 () -> {
                     var few = Shrinker.shortest(needed, some -> shows(comparison, some, kind));
-                    var last = run(comparison, few);
-                    return (last == null ? found : last).told(kind, seed, kafka.size());
+                    return run(comparison, few)
+                            .finding()
+                            .orElse(found)
+                            .told(kind, seed, kafka.nodeCount());
                 });
     }
 
@@ -142,7 +158,6 @@ final class DifferentialRun {
     }
 
     private boolean shows(Comparison comparison, List<Step> steps, String kind) {
-        var again = run(comparison, steps);
-        return again != null && again.shows(kind);
+        return run(comparison, steps).finding().filter(again -> again.shows(kind)).isPresent();
     }
 }

@@ -48,7 +48,28 @@ final class Draw {
         var range = versions.get(key);
         short version = (short) luck.between(range.from(), range.to());
         int away = luck.chance(0.85) ? 0 : luck.below(nodeCount);
-        return new Step(client, new Step.About.Cluster(), away, key, version, 0, request);
+        return new Step(
+                client,
+                Step.SUPER_USER,
+                new Step.About.Cluster(),
+                away,
+                key,
+                version,
+                0,
+                false,
+                request);
+    }
+
+    /// The step in a version of this range, both ends included, that both clusters serve.
+    Step inVersions(int from, int to, Step step) {
+        var range = versions.get(step.key());
+        return step.withVersion(
+                luck.between(Math.max(from, range.from()), Math.min(to, range.to())));
+    }
+
+    Step transactionStep(String client, String id, ApiKeys key, Step.Request request) {
+        var step = step(client, key, request).about(new Step.About.Transaction(id));
+        return nodeCount > 1 ? step.withMutation(0) : step;
     }
 
     Step groupStep(String client, String group, ApiKeys key, Step.Request request) {

@@ -13,6 +13,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.protocol.types.TaggedFields;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
@@ -29,37 +30,53 @@ final class Fields {
                     "api_key",
                     "batch_index",
                     "broker_id",
+                    "entity",
+                    "entity_type",
                     "group",
                     "group_id",
                     "group_instance_id",
                     "index",
                     "key",
                     "log_dir",
+                    "mechanism",
                     "member_id",
                     "name",
                     "node_id",
                     "partition",
                     "partition_id",
                     "partition_index",
+                    "pattern_type",
+                    "principal_name",
                     "producer_id",
                     "replica_id",
                     "resource_name",
                     "resource_type",
                     "source",
+                    "token_id",
                     "topic",
                     "topic_id",
                     "topic_name",
                     "transactional_id",
                     "user");
 
-    /// Lists of nodes in which the order says nothing.
+    /// The fields that identify an ACL together with its resource.
+    private static final Set<String> ACL_IDENTITY =
+            Set.of("principal", "host", "operation", "permission_type");
+
+    /// Lists whose order has no meaning.
     private static final Set<String> UNORDERED =
-            Set.of("isr_nodes", "offline_replicas", "eligible_leader_replicas", "last_known_elr");
+            Set.of(
+                    "isr_nodes",
+                    "offline_replicas",
+                    "eligible_leader_replicas",
+                    "last_known_elr",
+                    "partitions",
+                    "subscribed_topic_names");
 
     /// As much of an element's name is told.
     private static final int NAME_CHARS_MAX = 60;
 
-    private static final Set<String> LEFT_OUT = Set.of("throttle_time_ms");
+    static final String THROTTLED = "(throttled)";
 
     private final Map<String, String> values = new LinkedHashMap<>();
     private final Names names;
@@ -94,11 +111,7 @@ final class Fields {
             case Object[] array when array.length > 0 && array[0] instanceof Struct ->
                     elements(at, array);
             case MemoryRecords records -> records(at, records);
-            case null, default -> {
-                if (!LEFT_OUT.contains(name)) {
-                    values.put(at, leaf(name, value));
-                }
-            }
+            case null, default -> values.put(at, leaf(name, value));
         }
     }
 
@@ -125,9 +138,12 @@ final class Fields {
     }
 
     private String identity(Struct element) {
+        boolean isAcl = element.hasField("principal");
         var parts =
                 Arrays.stream(element.schema().fields())
-                        .filter(field -> IDENTITY.contains(field.def.name))
+                        .filter(field ->
+                                IDENTITY.contains(field.def.name)
+                                        || (isAcl && ACL_IDENTITY.contains(field.def.name)))
                         .filter(field -> element.get(field) != null)
                         .collect(
                                 Collectors.toMap(
@@ -153,6 +169,14 @@ final class Fields {
             case Uuid id -> names.ofTopic(id);
             case Short code when name.endsWith("error_code") -> Errors.forCode(code).name();
             case String text -> text(name, text);
+            case Integer timeMs when name.equals("throttle_time_ms") ->
+                    timeMs == 0 ? "0" : THROTTLED;
+            case Struct entity when name.equals("entity") ->
+                    entity.get("entity_type")
+                            + "="
+                            + leaf("entity_name", entity.get("entity_name"));
+            case ByteBuffer hmac when name.equals("hmac") ->
+                    names.ofToken(HexFormat.of().formatHex(Utils.toArray(hmac.duplicate())));
             case Long id when name.equals("producer_id") -> names.ofProducer(id);
             case Long time when name.contains("timestamp") || name.contains("time_ms") ->
                     times.tell(time);
@@ -161,8 +185,8 @@ final class Fields {
             case Integer id when name.equals("session_id") -> id == 0 ? "0" : "some id";
             case Integer port when name.equals("port") -> names.ofPort(port);
             case ByteBuffer bytes -> HexFormat.of().formatHex(Utils.toArray(bytes.duplicate()));
-            case Object[] array when UNORDERED.contains(name) ->
-                    Arrays.stream(array).sorted().toList().toString();
+            case Object[] array when UNORDERED.contains(name) || name.equals("entity") ->
+                    Arrays.stream(array).map(each -> leaf(name, each)).sorted().toList().toString();
             case Object[] array ->
                     Arrays.stream(array).map(each -> leaf(name, each)).toList().toString();
             default -> value.toString();
@@ -174,6 +198,7 @@ final class Fields {
             case "error_message", "batch_index_error_message" ->
                     text.isEmpty() ? "" : "(a sentence)";
             case "member_id", "leader" -> names.ofMember(text);
+            case "token_id" -> names.ofToken(text);
             case "cluster_id" -> "(the cluster's id)";
             case "log_dir" -> "(the data directory)";
             default -> names.plain(text);
@@ -193,7 +218,7 @@ final class Fields {
     }
 
     private String batch(MutableRecordBatch batch) {
-        return "offsets %s to %s, epoch %s, %s, %s, %s, producer %s epoch %s sequence %s%s: %s"
+        return "offsets %s to %s, epoch %s, %s, %s, %s, producer %s epoch %s sequence %s%s%s: %s"
                 .formatted(
                         batch.baseOffset(),
                         batch.lastOffset(),
@@ -204,6 +229,9 @@ final class Fields {
                         names.ofProducer(batch.producerId()),
                         batch.producerEpoch(),
                         batch.baseSequence(),
+                        batch.isControlBatch()
+                                ? ", control"
+                                : batch.isTransactional() ? ", transactional" : "",
                         batch.isValid() ? "" : ", damaged",
                         contents(batch));
     }
@@ -217,7 +245,13 @@ final class Fields {
             for (Record each : batch) {
                 text.append(each.offset())
                         .append(' ')
-                        .append(Utils.utf8(each.hasKey() ? each.key() : ByteBuffer.allocate(0)))
+                        .append(
+                                batch.isControlBatch()
+                                        ? ControlRecordType.parse(each.key())
+                                        : Utils.utf8(
+                                                each.hasKey()
+                                                        ? each.key()
+                                                        : ByteBuffer.allocate(0)))
                         .append('=')
                         .append(each.hasValue() ? each.valueSize() : "null")
                         .append('@')

@@ -1,6 +1,8 @@
 package io.moldau.chaos.differential;
 
 import io.moldau.chaos.differential.Memory.Member;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
@@ -26,12 +28,6 @@ import org.apache.kafka.common.utils.Utils;
 /// Requests about groups of consumers and the offsets that they commit.
 final class GroupSteps {
     private static final int SESSION_MS = 300_000;
-
-    /// Everybody's: in which order a group names its members is the cluster's business.
-    private static final byte[] ASSIGNMENT =
-            Utils.toArray(
-                    ConsumerProtocol.serializeAssignment(
-                            new Assignment(List.of(new TopicPartition("b", 0)))));
 
     private final Draw draw;
 
@@ -75,7 +71,16 @@ final class GroupSteps {
         var type = draw.chance(0.95) ? "consumer" : draw.any("connect", "");
         var protocols = draw.any(List.of("range"), List.of("range", "sticky"), List.of("other"));
         boolean isNonsense = draw.chance(0.1);
-        var client = client();
+        return join(group, client(), instance, type, protocols, isNonsense);
+    }
+
+    private Step join(
+            String group,
+            String client,
+            String instance,
+            String type,
+            List<String> protocols,
+            boolean isNonsense) {
         return draw.groupStep(
                 client,
                 group,
@@ -107,33 +112,63 @@ final class GroupSteps {
     Step sync() {
         var group = group();
         var client = client();
-        int off = off();
+        return sync(group, client, off(), draw.chance(0.1));
+    }
+
+    /// A classic member joins and receives its assignment.
+    List<Step> joinAndSync(String group) {
+        var client = client();
+        return List.of(
+                join(group, client, null, "consumer", List.of("range"), false).exact(),
+                join(group, client, null, "consumer", List.of("range"), false).exact(),
+                sync(group, client, 0, draw.chance(0.2)).exact());
+    }
+
+    private Step sync(String group, String client, int off, boolean hasUserData) {
         return draw.groupStep(
                 client,
                 group,
                 ApiKeys.SYNC_GROUP,
                 (memory, version) -> {
                     var member = memory.member(group, client);
-                    return sync(memory.onWire(group), member)
+                    return sync(memory, group, member, hasUserData)
                             .setGenerationId(member.generation() + off)
                             .setProtocolType(version >= 5 ? "consumer" : null)
                             .setProtocolName(version >= 5 ? "range" : null);
                 });
     }
 
-    /// What a member says once it has been let in; the one that leads assigns.
-    static SyncGroupRequestData sync(String groupOnWire, Member member) {
-        return new SyncGroupRequestData()
-                .setGroupId(groupOnWire)
-                .setGenerationId(member.generation())
-                .setMemberId(member.id())
-                .setAssignments(
-                        member.others().stream()
-                                .map(id ->
-                                        new SyncGroupRequestData.SyncGroupRequestAssignment()
-                                                .setMemberId(id)
-                                                .setAssignment(ASSIGNMENT))
-                                .toList());
+    /// The request of a member that has joined. The leader assigns one partition of topic `b` to
+    /// each member, in the order of the members' names.
+    static SyncGroupRequestData sync(
+            Memory memory, String group, Member member, boolean hasUserData) {
+        var request =
+                new SyncGroupRequestData()
+                        .setGroupId(memory.onWire(group))
+                        .setGenerationId(member.generation())
+                        .setMemberId(member.id());
+        for (var id :
+                member.others().stream()
+                        .sorted(Comparator.comparing(memory::nameOfMember))
+                        .toList()) {
+            int index = request.assignments().size();
+            var partitions =
+                    index < Draw.TOPICS.get("b")
+                            ? List.of(new TopicPartition(memory.onWire("b"), index))
+                            : List.<TopicPartition>of();
+            var assignment =
+                    new Assignment(
+                            partitions, hasUserData ? ByteBuffer.wrap(new byte[] {1}) : null);
+            request.assignments()
+                    .add(
+                            new SyncGroupRequestData.SyncGroupRequestAssignment()
+                                    .setMemberId(id)
+                                    .setAssignment(
+                                            Utils.toArray(
+                                                    ConsumerProtocol.serializeAssignment(
+                                                            assignment))));
+        }
+        return request;
     }
 
     Step heartbeat() {
@@ -198,7 +233,10 @@ final class GroupSteps {
     }
 
     Step delete() {
-        var groups = draw.any(List.of("g"), List.of("g", "h"), List.of("none"));
+        return delete(draw.any(List.of("g"), List.of("g", "h"), List.of("none")));
+    }
+
+    Step delete(List<String> groups) {
         return draw.step(
                 "admin",
                 ApiKeys.DELETE_GROUPS,
@@ -213,7 +251,20 @@ final class GroupSteps {
         boolean isMember = draw.chance(0.5);
         int off = off();
         var topic = draw.topic();
-        var partitions = draw.partitions(topic);
+        return commit(
+                client,
+                group,
+                topic,
+                draw.partitions(topic),
+                isMember ? Committer.classic(client, off) : Committer.NONE);
+    }
+
+    Step commit(
+            String client,
+            String group,
+            String topic,
+            List<Integer> partitions,
+            Committer committer) {
         long offset = draw.any(0, 1, 5, 5, 100, -1);
         var metadata = draw.any("", "", "said", null);
         return draw.groupStep(
@@ -235,15 +286,13 @@ final class GroupSteps {
                                                 .setCommittedOffset(offset)
                                                 .setCommittedMetadata(metadata));
                     }
-                    var request =
-                            new OffsetCommitRequestData()
-                                    .setGroupId(memory.onWire(group))
-                                    .setTopics(List.of(data));
-                    var member = memory.member(group, client);
-                    return isMember
-                            ? request.setMemberId(member.id())
-                                    .setGenerationIdOrMemberEpoch(member.generation() + off)
-                            : request;
+                    var member = committer.in(memory, group);
+                    return new OffsetCommitRequestData()
+                            .setGroupId(memory.onWire(group))
+                            .setTopics(List.of(data))
+                            .setMemberId(member.id())
+                            .setGenerationIdOrMemberEpoch(member.epoch())
+                            .setGroupInstanceId(version >= 7 ? member.instanceId() : null);
                 });
     }
 
@@ -272,8 +321,12 @@ final class GroupSteps {
     Step fetchOffsets() {
         var group = group();
         var topic = draw.topic();
+        return fetchOffsets(group, topic, draw.partitions(topic), Committer.NONE);
+    }
+
+    Step fetchOffsets(String group, String topic, List<Integer> partitions, Committer committer) {
         boolean all = draw.chance(0.3);
-        var partitions = draw.partitions(topic);
+        boolean requireStable = draw.chance(0.4);
         return draw.groupStep(
                 "m",
                 group,
@@ -286,6 +339,7 @@ final class GroupSteps {
                                         .setName(memory.onWire(topic))
                                         .setPartitionIndexes(partitions);
                         return new OffsetFetchRequestData()
+                                .setRequireStable(version >= 7 && requireStable)
                                 .setGroupId(memory.onWire(group))
                                 .setTopics(isAll ? null : List.of(data));
                     }
@@ -297,10 +351,17 @@ final class GroupSteps {
                     } else {
                         data.setName(memory.onWire(topic));
                     }
+                    var member = committer.in(memory, group);
                     return new OffsetFetchRequestData()
+                            .setRequireStable(requireStable)
                             .setGroups(
                                     List.of(
                                             new OffsetFetchRequestData.OffsetFetchRequestGroup()
+                                                    .setMemberId(
+                                                            member.id().isEmpty()
+                                                                    ? null
+                                                                    : member.id())
+                                                    .setMemberEpoch(member.epoch())
                                                     .setGroupId(memory.onWire(group))
                                                     .setTopics(isAll ? null : List.of(data))));
                 });
@@ -309,7 +370,10 @@ final class GroupSteps {
     Step deleteOffsets() {
         var group = group();
         var topic = draw.topic();
-        var partitions = draw.partitions(topic);
+        return deleteOffsets(group, topic, draw.partitions(topic));
+    }
+
+    Step deleteOffsets(String group, String topic, List<Integer> partitions) {
         return draw.groupStep(
                 "admin",
                 group,

@@ -14,14 +14,14 @@ final class IntendedDifferences {
             """
             # Differences from Apache Kafka
 
-            Written by the tests out of `IntendedDifferences`; change it there.
+            This page is generated from `IntendedDifferences`; change it there.
 
-            Every build asks a real Apache Kafka 4.3.1 and Moldau the same things, drawn at random, and compares
-            their answers field by field, but for ids and times. What follows differs on purpose; any other
-            difference is a fault.
-            What is not served yet is in the README, under *How it compares*.
+            Every build sends the same random requests to Apache Kafka 4.4.0 and to Moldau, and compares the
+            responses field by field, except for ids and times. The differences below are intended; any other
+            difference is a bug.
+            The README lists the unsupported features under *How it compares*.
 
-            | difference | answers to |
+            | difference | responses to |
             |---|---|
             """;
 
@@ -34,9 +34,11 @@ final class IntendedDifferences {
     private static final String NOTHING = "\\(nothing\\)";
     private static final String SOMETHING = "\\(there\\).*";
     private static final String SENTENCE = "\\(a sentence\\)";
+
+    /// Kafka's response has a top-level error.
+    private static final String FAILED = "=> \\{(throttle_time_ms=0, )?error_code=(?!NONE)";
+
     private static final String EMPTY = "null|\\[\\]";
-    private static final String KAFKA_4_4_SETTING =
-            ".*configs\\[(errors\\.deadletterqueue|max\\.decompressed|remote\\.copy\\.lag)[^]]*\\]";
 
     /// Of a group that has no members; older versions do not tell the state.
     private static final String EMPTY_GROUP =
@@ -48,7 +50,7 @@ final class IntendedDifferences {
             return rule(api, "", field, expected, actual);
         }
 
-        /// @param asked what the request has in it
+        /// @param asked is found in the text `REQUEST => KAFKA'S RESPONSE`
         Group rule(String api, String asked, String field, String expected, String actual) {
             rules.add(
                     new Rule(
@@ -59,6 +61,11 @@ final class IntendedDifferences {
                             pattern(actual),
                             false));
             return this;
+        }
+
+        /// For a difference that [Comparison] detects from the clusters' states, not from a field.
+        Group endsSequence(String api) {
+            return rule(api, "(?!)", "", "");
         }
 
         /// What follows upon the last rule's difference differs too, and is not compared.
@@ -88,20 +95,15 @@ final class IntendedDifferences {
                     && field.matcher(difference.field()).matches()
                     && expected.matcher(difference.expected()).matches()
                     && actual.matcher(difference.actual()).matches()
-                    && asked.matcher(difference.asked().toString()).find();
+                    && asked.matcher(difference.asked() + " => " + difference.expectedResponse())
+                            .find();
         }
     }
 
     private static final List<Group> ALL =
             List.of(
-                    because("Moldau says what is wrong where Kafka says nothing.")
-                            .rule(
-                                    "AlterPartitionReassignments|CreatePartitions|CreateTopics"
-                                            + "|DescribeConfigs|DescribeGroups|DescribeProducers|ElectLeaders"
-                                            + "|Produce|RemoveRaftVoter",
-                                    ".*error_message",
-                                    "null|",
-                                    SENTENCE),
+                    because("Moldau returns an error message where Kafka returns none.")
+                            .rule(ANY, ".*error_message", "null|", SENTENCE),
                     because(
                                     "Where Kafka fails with UNKNOWN_SERVER_ERROR, Moldau does what was"
                                             + " asked or names the mistake.")
@@ -117,6 +119,12 @@ final class IntendedDifferences {
                                     "topics\\[\\]\\.name=",
                                     "next_cursor.*",
                                     ANY,
+                                    ANY)
+                            .rule(
+                                    "Metadata",
+                                    "name=null.* => .*brokers=\\[\\].*UNKNOWN_SERVER_ERROR",
+                                    "cluster_id|controller_id|brokers.*|topics\\[.*",
+                                    ANY,
                                     ANY),
                     because("Of several mistakes in one request another one may be told.")
                             .rule(
@@ -127,6 +135,51 @@ final class IntendedDifferences {
                                     "OFFSET_METADATA_TOO_LARGE|UNKNOWN_TOPIC_.*")
                             .rule("OffsetCommit", ERROR, "UNKNOWN_TOPIC_.*", "NOT_COORDINATOR")
                             .rule(
+                                    "CreatePartitions|CreateTopics|AlterConfigs|IncrementalAlterConfigs",
+                                    ERROR,
+                                    "INVALID_REQUEST",
+                                    "TOPIC_AUTHORIZATION_FAILED")
+                            .rule(
+                                    "JoinGroup",
+                                    "metadata=010203",
+                                    ERROR,
+                                    "MEMBER_ID_REQUIRED",
+                                    "INCONSISTENT_GROUP_PROTOCOL")
+                            .parting()
+                            .rule(
+                                    "EndTxn",
+                                    "=> .*producer_epoch",
+                                    ERROR,
+                                    "INVALID_TXN_STATE",
+                                    "PRODUCER_FENCED")
+                            .rule(
+                                    "AlterUserScramCredentials",
+                                    ERROR,
+                                    "RESOURCE_NOT_FOUND|UNACCEPTABLE_CREDENTIAL",
+                                    "DUPLICATE_RESOURCE|UNSUPPORTED_SASL_MECHANISM")
+                            .rule(
+                                    "DescribeProducers",
+                                    ERROR,
+                                    "INVALID_TOPIC_EXCEPTION",
+                                    "TOPIC_AUTHORIZATION_FAILED")
+                            .rule(
+                                    "AddOffsetsToTxn|AddPartitionsToTxn|EndTxn|Produce|TxnOffsetCommit",
+                                    "transactional_id=,",
+                                    ERROR,
+                                    "INVALID_REQUEST",
+                                    "INVALID_PRODUCER_ID_MAPPING")
+                            .rule(
+                                    "Produce",
+                                    "transactional_id=null",
+                                    ERROR,
+                                    "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
+                                    "TOPIC_AUTHORIZATION_FAILED|UNKNOWN_TOPIC_ID")
+                            .rule(
+                                    "TxnOffsetCommit",
+                                    ERROR,
+                                    "INVALID_(PRODUCER_EPOCH|PRODUCER_ID_MAPPING|TXN_STATE)|TRANSACTION_ABORTABLE",
+                                    "FENCED_INSTANCE_ID|ILLEGAL_GENERATION|UNKNOWN_MEMBER_ID")
+                            .rule(
                                     "JoinGroup",
                                     ERROR,
                                     "UNKNOWN_MEMBER_ID",
@@ -136,7 +189,11 @@ final class IntendedDifferences {
                                     ERROR,
                                     "INVALID_(CONFIG|REQUEST)",
                                     "UNKNOWN_TOPIC_OR_PARTITION|INVALID_.*")
-                            .rule("DeleteTopics", ERROR, "INVALID_REQUEST", "UNKNOWN_TOPIC_.*")
+                            .rule(
+                                    "DeleteTopics",
+                                    ERROR,
+                                    "INVALID_REQUEST",
+                                    "UNKNOWN_TOPIC_.*|TOPIC_AUTHORIZATION_FAILED")
                             .rule(
                                     "Fetch|ListOffsets|OffsetForLeaderEpoch|Produce",
                                     ERROR,
@@ -150,8 +207,7 @@ final class IntendedDifferences {
                                     "INVALID_(PARTITIONS|CONFIG|REPLICA_ASSIGNMENT)"),
                     because("What a request names twice is answered twice.")
                             .rule(
-                                    "DeleteRecords|ElectLeaders|ListOffsets|OffsetCommit"
-                                            + "|OffsetDelete",
+                                    "AddPartitionsToTxn|CreatePartitions|CreateTopics|DeleteTopics|DeleteRecords|ElectLeaders|ListOffsets|Metadata|OffsetCommit|OffsetDelete|Produce|TxnOffsetCommit",
                                     ".*#2\\]",
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
@@ -162,7 +218,8 @@ final class IntendedDifferences {
                             .rule("Fetch", ".*log_start_offset", "-1", "\\d+"),
                     because("A value that is not there is an empty one or none at all.")
                             .rule("Fetch", ".*aborted_transactions", EMPTY, EMPTY)
-                            .rule("JoinGroup", "protocol_name", "null", ""),
+                            .rule("JoinGroup", "protocol_name", "null", "")
+                            .rule("CreateAcls|DeleteAcls", ".*error_message", "null|", "null|"),
                     because("A follower sends whoever reads beyond what it knows to the leader.")
                             .rule(
                                     "Fetch",
@@ -207,28 +264,240 @@ final class IntendedDifferences {
                             .rule("DescribeGroups", ".*members.*client_id", ".+", ".+"),
                     because("While a group rebalances, its members have no partitions.")
                             .rule("DescribeGroups", ".*member_assignment", "[0-9a-f]+", ""),
-                    because("Committed offsets are not records of `__consumer_offsets`.")
+                    because(
+                                    "Offsets and transactions are stored in the metadata quorum, so the internal topics are empty.")
                             .rule(
                                     "DescribeLogDirs",
-                                    ".*__consumer_offsets.*partition_size",
+                                    ".*(__consumer_offsets|__transaction_state).*partition_size",
                                     NUMBER,
                                     "0"),
                     because(
-                                    "Transactions need no topic of their own; Kafka has none of them until"
-                                            + " somebody asked for their coordinator.")
+                                    "Fields that have no meaning next to an error may hold other placeholder values.")
                             .rule(
-                                    "InitProducerId",
-                                    "transactional_id=(?!null)",
+                                    "CreateDelegationToken",
+                                    FAILED,
+                                    ".*principal_(type|name)",
+                                    ".+",
+                                    "")
+                            .rule(
+                                    "CreateDelegationToken|RenewDelegationToken|ExpireDelegationToken",
+                                    FAILED,
+                                    ".*timestamp_ms",
+                                    "-1",
+                                    "0")
+                            .rule(
+                                    "DescribeTransactions",
+                                    "error_code=(?!NONE)",
+                                    ".*(start_time_ms|producer_epoch)",
+                                    "0",
+                                    "-1")
+                            .rule(
+                                    "DescribeTransactions",
+                                    "error_code=(?!NONE)",
+                                    ".*producer_id",
+                                    "\\(some id\\)|[pqtuv]",
+                                    "-1")
+                            .rule(
+                                    "AlterClientQuotas",
+                                    "user=cid.*INVALID_REQUEST",
+                                    "entries\\[.*",
+                                    NOTHING + "|" + SOMETHING,
+                                    NOTHING + "|" + SOMETHING)
+                            .rule(
+                                    "DescribeUserScramCredentials",
+                                    FAILED,
+                                    "results\\[(#2)?\\]",
+                                    SOMETHING,
+                                    NOTHING)
+                            .rule(
+                                    "Produce",
+                                    "INVALID_PRODUCER_EPOCH",
+                                    ".*log_start_offset",
+                                    "-1",
+                                    "\\d+")
+                            .rule("JoinGroup", FAILED, "member_id", "", MEMBER)
+                            .rule("OffsetDelete", FAILED, "topics\\[.*", NOTHING, SOMETHING),
+                    because(
+                                    "An expired delegation token fails authentication. Kafka accepts it and closes the connection at the first request.")
+                            .rule(
+                                    ANY,
+                                    "",
+                                    Pattern.quote(Exchange.CLOSED),
+                                    "\\(authentication failed: SASL_AUTHENTICATION_FAILED\\)"),
+                    because(
+                                    "A SASL handshake on an authenticated connection starts a re-authentication even if sessions do not expire.")
+                            .rule(
+                                    "SaslHandshake",
                                     ERROR,
-                                    "NOT_COORDINATOR|COORDINATOR_NOT_AVAILABLE",
+                                    "ILLEGAL_SASL_STATE",
+                                    "UNSUPPORTED_SASL_MECHANISM")
+                            .rule("SaslHandshake", "mechanisms", "\\[\\]", "\\[SCRAM.*"),
+                    because(
+                                    "One request may change a user's credentials for both SCRAM mechanisms; Kafka rejects that as a duplicate.")
+                            .rule(
+                                    "AlterUserScramCredentials",
+                                    "mechanism=1.*mechanism=2|mechanism=2.*mechanism=1",
+                                    ERROR,
+                                    "DUPLICATE_RESOURCE",
                                     "NONE")
                             .parting()
                             .rule(
-                                    "InitProducerId",
-                                    "transactional_id=(?!null)",
-                                    "producer_(id|epoch)",
-                                    "-1",
+                                    "AlterUserScramCredentials",
+                                    "DUPLICATE_RESOURCE",
+                                    ".*error_message",
+                                    SENTENCE,
+                                    "null")
+                            .rule(
+                                    "AlterUserScramCredentials",
+                                    ERROR,
+                                    "DUPLICATE_RESOURCE",
+                                    "RESOURCE_NOT_FOUND|UNACCEPTABLE_CREDENTIAL|UNSUPPORTED_SASL_MECHANISM"),
+                    because("A zero topic id is authorized as the empty topic name.")
+                            .rule(
+                                    "Produce|OffsetCommit|TxnOffsetCommit",
+                                    ".*\\[none\\].*error_code",
+                                    "UNKNOWN_TOPIC_ID",
+                                    "TOPIC_AUTHORIZATION_FAILED"),
+                    because(
+                                    "Only an open transaction has a start time and matches a duration filter. Kafka keeps the last transaction's, or -1, which matches every filter.")
+                            .rule(
+                                    "DescribeTransactions",
+                                    "transaction_state=Complete",
+                                    ".*start_time_ms",
+                                    "\\(a time\\)",
+                                    "-1")
+                            .rule(
+                                    "ListTransactions",
+                                    "duration_filter=\\d",
+                                    "transaction_states\\[.*",
+                                    "\\(there\\).*transaction_state=(Empty|Complete.*)",
+                                    NOTHING),
+                    because(
+                                    "InitProducerId with an old epoch is rejected without effect. Kafka also aborts the current producer's transaction.")
+                            .endsSequence("InitProducerId"),
+                    because(
+                                    "Aborting a transaction that has already timed out succeeds in every version. Kafka fences a producer of transaction version 1.")
+                            .rule(
+                                    "EndTxn",
+                                    "committed=false.* => (?!.*producer_epoch)",
+                                    ERROR,
+                                    "INVALID_PRODUCER_EPOCH|PRODUCER_FENCED",
+                                    "NONE"),
+                    because(
+                                    "Before transaction version 2, each group must be added to the transaction. Kafka only checks the group's partition of `__consumer_offsets`.")
+                            .rule(
+                                    "TxnOffsetCommit",
+                                    ERROR,
+                                    "NONE",
+                                    "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
+                            .parting(),
+                    because(
+                                    "A `read_uncommitted` fetch returns the high watermark as the last stable offset, which saves loading the producer state.")
+                            .rule(
+                                    "Fetch",
+                                    "isolation_level=0",
+                                    ".*last_stable_offset",
+                                    "\\d+",
+                                    "\\d+"),
+                    because(
+                                    "The fetch that exceeds a quota still returns its first batch. Kafka returns no partitions.")
+                            .rule(
+                                    "Fetch",
+                                    "=> \\{throttle_time_ms=\\(throttled",
+                                    "responses\\[[^]]*\\]",
+                                    NOTHING,
+                                    SOMETHING),
+                    because("TxnOffsetCommit treats every negative generation like -1.")
+                            .rule(
+                                    "TxnOffsetCommit",
+                                    "generation_id_or_member_epoch=-([2-9]|\\d\\d)",
+                                    ERROR,
+                                    "UNKNOWN_MEMBER_ID",
+                                    "NONE")
+                            .parting(),
+                    because(
+                                    "A classic member of a consumer group is told to rejoin only if its partitions change, and its heartbeat computes a pending assignment. In Kafka it rejoins for every group epoch.")
+                            .rule("Heartbeat|SyncGroup", ERROR, "REBALANCE_IN_PROGRESS", "NONE")
+                            .parting()
+                            .rule("Heartbeat", "\\(target assignment\\)", ANY, ANY)
+                            .parting(),
+                    because(
+                                    "The first batch of a producer that a partition does not know may have any sequence number, also in transaction version 2.")
+                            .rule(
+                                    "Produce",
+                                    "sequence [1-9]\\d*, transactional",
+                                    ERROR,
+                                    "OUT_OF_ORDER_SEQUENCE_NUMBER",
+                                    "NONE")
+                            .parting(),
+                    because(
+                                    "Converting a classic group always starts a new epoch. In Kafka it does not if the joining member subscribes to nothing.")
+                            .rule(
+                                    "ConsumerGroupHeartbeat",
+                                    "member_epoch=0, [^>]*subscribed_topic_names=\\[\\]",
+                                    "member_epoch|\\(target assignment\\)",
+                                    ANY,
+                                    ANY)
+                            .parting(),
+                    because(
+                                    "A member that subscribes to nothing has no target assignment. Kafka's uniform assignor may give it partitions.")
+                            .endsSequence("ConsumerGroupHeartbeat"),
+                    because(
+                                    "A heartbeat with the previous member epoch is accepted whatever partitions it reports, and the assignment is sent again, because the member has missed a response.")
+                            .rule(
+                                    "ConsumerGroupHeartbeat",
+                                    "\\(epoch\\)=previous",
+                                    ERROR,
+                                    "FENCED_MEMBER_EPOCH",
+                                    "NONE")
+                            .parting()
+                            .rule(
+                                    "ConsumerGroupHeartbeat",
+                                    "\\(epoch\\)=previous",
+                                    "assignment.*",
+                                    "null|" + NOTHING,
                                     ANY),
+                    because(
+                                    "A heartbeat to a group that has become a classic group gets UNKNOWN_MEMBER_ID, so that the consumer joins again. GROUP_ID_NOT_FOUND is fatal for it.")
+                            .rule(
+                                    "ConsumerGroupHeartbeat",
+                                    "member_epoch=(?!0)[^>]* => ",
+                                    ERROR,
+                                    "GROUP_ID_NOT_FOUND",
+                                    "UNKNOWN_MEMBER_ID"),
+                    because("A member that LeaveGroup names twice is unknown the second time.")
+                            .rule(
+                                    "LeaveGroup",
+                                    ".*#2\\]\\.error_code",
+                                    "NONE",
+                                    "UNKNOWN_MEMBER_ID"),
+                    because("A deleted topic is removed from open transactions.")
+                            .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
+                    because(
+                                    "No marker is written to a partition in which the transaction has no records, so later offsets are lower than in Kafka.")
+                            .endsSequence("EndTxn|InitProducerId"),
+                    because(
+                                    "Where several assignments are equally balanced, the broker's assignor may choose another one.")
+                            .endsSequence("ConsumerGroupHeartbeat"),
+                    because(
+                                    "A static member may join again with its current member id, as it does after it was fenced. Kafka returns UNRELEASED_INSTANCE_ID.")
+                            .rule(
+                                    "ConsumerGroupHeartbeat",
+                                    "member_epoch=0, instance_id=(?!null)",
+                                    ERROR,
+                                    "UNRELEASED_INSTANCE_ID",
+                                    "NONE")
+                            .parting(),
+                    because("A member that waits for partitions gets a shorter heartbeat interval.")
+                            .rule("ConsumerGroupHeartbeat", "heartbeat_interval_ms", "5000", "500"),
+                    because(
+                                    "A regular expression is resolved within the heartbeat. Kafka resolves it later, in another group epoch.")
+                            .rule(
+                                    "ConsumerGroupHeartbeat|ConsumerGroupDescribe",
+                                    "group_ids?=\\[?r\\b",
+                                    ".*(member|group|assignment)_epoch",
+                                    "[1-9]\\d*",
+                                    "[1-9]\\d*"),
                     because("Any node may be told as the controller.")
                             .rule("Metadata|DescribeCluster", "controller_id", NODE, NODE)
                             .rule("DescribeQuorum", ".*leader_id", NODE, NODE),
@@ -239,18 +508,13 @@ final class IntendedDifferences {
                                     "NOT_LEADER_OR_FOLLOWER",
                                     "VOTER_NOT_FOUND"),
                     because(
-                                    "Topics and groups have the settings of Kafka 4.4, told in our own"
-                                            + " words.")
-                            .rule(
-                                    "CreateTopics|DescribeConfigs",
-                                    KAFKA_4_4_SETTING,
-                                    NOTHING,
-                                    SOMETHING)
+                                    "Groups lack the settings of features that Moldau does not have: share groups, Streams groups and background assignors.")
                             .rule(
                                     "DescribeConfigs",
-                                    "results\\[32/.*configs\\[share\\.[^]]*\\]",
-                                    NOTHING + "|" + SOMETHING,
-                                    NOTHING + "|" + SOMETHING)
+                                    "results\\[32/.*configs\\[((share|streams|errors\\.deadletterqueue)\\.[^]]*|consumer\\.assignor\\.offload\\.enable)\\]",
+                                    SOMETHING,
+                                    NOTHING),
+                    because("The documentation of a setting is Moldau's own text.")
                             .rule("DescribeConfigs", ".*documentation", ANY, ANY),
                     because("What is taken out of a list goes, whatever blanks stand around it.")
                             .rule(
@@ -267,11 +531,11 @@ final class IntendedDifferences {
                     because("A node's settings and loggers are its own; `settings.md` has them.")
                             .rule("DescribeConfigs", "results\\[[48]/.*configs.*", ANY, ANY),
                     because(
-                                    "The versions of Kafka 4.4 are served, and what is not served is not named.")
+                                    "APIs and features that Moldau does not support are not advertised, and feature levels are Moldau's own.")
                             .rule("ApiVersions", "api_keys\\[\\d+\\]", SOMETHING, NOTHING)
                             .rule(
                                     "ApiVersions",
-                                    "(api_keys|.*_features).*(version|epoch)",
+                                    ".*_features.*(version|version_level|epoch)",
                                     NUMBER,
                                     NUMBER)
                             .rule(
@@ -319,7 +583,22 @@ final class IntendedDifferences {
         return text.toString();
     }
 
-    static boolean explain(Difference difference) {
+    /// The differences of one response that no rule covers. Where one cluster rejects something
+    /// that the other accepts for a listed reason, the fields next to that error code differ too.
+    static List<Difference> unexplained(List<Difference> differences) {
+        var otherOutcomes =
+                differences.stream()
+                        .filter(each -> each.field().endsWith("error_code") && isParting(each))
+                        .map(each -> each.field().substring(0, each.field().lastIndexOf('.') + 1))
+                        .toList();
+        return differences.stream()
+                .filter(each ->
+                        !explain(each)
+                                && otherOutcomes.stream().noneMatch(each.field()::startsWith))
+                .toList();
+    }
+
+    private static boolean explain(Difference difference) {
         return rules().anyMatch(rule -> rule.covers(difference));
     }
 

@@ -18,7 +18,7 @@ import org.apache.kafka.common.Uuid;
 /// memory and few threads, broker and controller at once, ids from 1.
 final class KafkaNodes implements AutoCloseable {
     /// As `clients/pom.xml` has it fetched.
-    static final String JARS = "kafka-server-4.3.1";
+    static final String JARS = "kafka-server-4.4.0";
 
     private static final long START_TIMEOUT_NS = Duration.ofMinutes(4).toNanos();
     private static final int STOP_TIMEOUT_S = 10;
@@ -43,11 +43,11 @@ final class KafkaNodes implements AutoCloseable {
     /// @param home an empty folder, or one that does not exist
     /// @param settings of every node, `key=value`
     static KafkaNodes launch(Path home, int count, List<String> settings) {
-        return launch(home, count, settings, "");
+        return launch(home, count, settings, List.of());
     }
 
-    /// @param moreListeners each with a comma in front
-    static KafkaNodes launch(Path home, int count, List<String> settings, String moreListeners) {
+    /// @param saslPorts of each node's SASL_PLAINTEXT listener; empty for none
+    static KafkaNodes launch(Path home, int count, List<String> settings, List<Integer> saslPorts) {
         var nodes = new KafkaNodes(home, count);
         var voters =
                 nodes.controllerPorts.stream()
@@ -59,7 +59,8 @@ final class KafkaNodes implements AutoCloseable {
                                                 new Uuid(1, port)))
                         .collect(Collectors.joining(","));
         for (int i = 0; i < count; i++) {
-            nodes.launch(i, voters, settings, moreListeners);
+            var sasl = saslPorts.isEmpty() ? "" : ",SASL_PLAINTEXT://127.0.0.1:" + saslPorts.get(i);
+            nodes.launch(i, voters, settings, sasl);
         }
         return nodes;
     }
@@ -78,6 +79,7 @@ final class KafkaNodes implements AutoCloseable {
                                         controllerPorts.get(index),
                                         moreListeners),
                         "controller.listener.names=CONTROLLER",
+                        "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT",
                         "controller.quorum.bootstrap.servers="
                                 + controllerPorts.stream()
                                         .map(port -> "127.0.0.1:" + port)
@@ -88,13 +90,15 @@ final class KafkaNodes implements AutoCloseable {
                         "num.replica.fetchers=1",
                         "replica.fetch.wait.max.ms=50",
                         "background.threads=2",
+                        "controller.quorum.append.linger.ms=0",
                         "log.cleaner.dedupe.buffer.size=2097152"));
         try {
             Files.createDirectories(folder);
             var properties = Files.write(folder.resolve("server.properties"), lines);
-            var line = new ArrayList<>(Acceptance.java("224m"));
+            var line = new ArrayList<>(Acceptance.java("320m"));
             line.addAll(
                     List.of(
+                            "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                             "-cp",
                             Acceptance.classPath(KafkaServer.class, Acceptance.client(JARS)),
                             KafkaServer.class.getName(),

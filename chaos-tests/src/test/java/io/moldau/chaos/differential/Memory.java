@@ -1,13 +1,19 @@
 package io.moldau.chaos.differential;
 
 import io.moldau.chaos.differential.Step.About;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -38,7 +44,11 @@ final class Memory {
     private final Map<String, Map<String, Member>> groups = new HashMap<>();
     private final Map<String, List<String>> abandoned = new HashMap<>();
 
+    private final List<Token> tokens = new ArrayList<>();
+    private final ConsumerMembers consumers;
+
     Memory(Names names, Times times) {
+        this.consumers = new ConsumerMembers(names);
         this.names = names;
         this.times = times;
     }
@@ -46,6 +56,10 @@ final class Memory {
     /// @param next sequence number of each partition, by topic and index
     record Producer(long id, short epoch, Map<String, Integer> next) {
         static final Producer NONE = new Producer(-1, (short) -1, Map.of());
+    }
+
+    record Token(String id, ByteBuffer hmac) {
+        private static final Token NONE = new Token("none", ByteBuffer.wrap(new byte[] {1}));
     }
 
     record FetchSession(int id, int epoch) {
@@ -61,6 +75,19 @@ final class Memory {
 
     String onWire(String name) {
         return names.onWire(name);
+    }
+
+    ConsumerMembers consumers() {
+        return consumers;
+    }
+
+    /// @param age 0 for the token that was created last, 1 for the one before, and so on
+    Token token(int age) {
+        return tokens.isEmpty() ? Token.NONE : tokens.get(Math.max(0, tokens.size() - 1 - age));
+    }
+
+    String nameOfMember(String id) {
+        return names.ofMember(id);
     }
 
     Times times() {
@@ -109,6 +136,18 @@ final class Memory {
                         client,
                         new Producer(
                                 producer.producerId(), producer.producerEpoch(), new HashMap<>()));
+            }
+            case EndTxnResponseData ended when ended.errorCode() == 0 && ended.producerId() >= 0 ->
+                    producers.put(
+                            client,
+                            new Producer(
+                                    ended.producerId(), ended.producerEpoch(), new HashMap<>()));
+            case ConsumerGroupHeartbeatResponseData heartbeat ->
+                    consumers.learn(client, (ConsumerGroupHeartbeatRequestData) request, heartbeat);
+            case CreateDelegationTokenResponseData token when token.errorCode() == 0 -> {
+                tokens.add(new Token(token.tokenId(), ByteBuffer.wrap(token.hmac())));
+                names.learn(token.tokenId(), "(token " + tokens.size() + ")");
+                names.learn(HexFormat.of().formatHex(token.hmac()), "(HMAC " + tokens.size() + ")");
             }
             case ProduceResponseData produced ->
                     sequences(client, (ProduceRequestData) request, produced);
@@ -171,7 +210,7 @@ final class Memory {
                 if (offsets.containsKey(partition)) {
                     var batch = ((MemoryRecords) data.records()).batches().iterator().next();
                     appended.put(partition, offsets.get(partition) + batch.lastOffset() + 1);
-                    if (batch.hasProducerId()) {
+                    if (batch.hasProducerId() && producers.containsKey(client)) {
                         producer(client)
                                 .next()
                                 .put(

@@ -24,6 +24,7 @@ final class Mutation {
                     "max_wait_ms",
                     "min_bytes",
                     "timeout_ms",
+                    "transaction_timeout_ms",
                     "session_timeout_ms",
                     "rebalance_timeout_ms",
                     "replica_id",
@@ -100,7 +101,8 @@ final class Mutation {
             case Integer _ -> number();
             case Long _ -> (long) number();
             case Uuid _ -> luck.chance(0.5) ? Uuid.ZERO_UUID : new Uuid(1, 1);
-            case String _ when name.startsWith("group") -> text(2);
+            case String _ when name.startsWith("group") || name.contains("transactional_id") ->
+                    text(2);
             case String _ -> text(4);
             case Object[] array -> {
                 var doubled = Arrays.copyOf(array, array.length + 1);

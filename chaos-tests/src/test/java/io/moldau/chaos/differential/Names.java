@@ -14,7 +14,7 @@ import org.apache.kafka.common.Uuid;
 /// Names of topics and groups begin with the sequence's own number on the wire, so that sequences
 /// do not meet. Whoever reads a sequence does not see it.
 final class Names {
-    private static final Pattern NUMBERED = Pattern.compile("s\\d+-.*", Pattern.DOTALL);
+    private static final Pattern NUMBERED = Pattern.compile("(User:)?s\\d+-.*", Pattern.DOTALL);
 
     private final String prefix;
     private final List<Integer> ports;
@@ -34,7 +34,7 @@ final class Names {
 
     /// Whether something belongs to another sequence.
     boolean isForeign(String onWire) {
-        return NUMBERED.matcher(onWire).matches() && !onWire.startsWith(prefix);
+        return NUMBERED.matcher(onWire).matches() && !onWire.contains(prefix);
     }
 
     String plain(String onWire) {
@@ -66,8 +66,15 @@ final class Names {
                 id, id.length() > Uuid.ZERO_UUID.toString().length() ? "(some id)" : id);
     }
 
+    /// The name of a delegation token, by its id or its HMAC in hexadecimal.
+    String ofToken(String idOrHmac) {
+        return known.getOrDefault(idOrHmac, idOrHmac.isEmpty() ? "" : "(an unknown token)");
+    }
+
     String ofPort(int port) {
         int node = ports.indexOf(port) + 1;
-        return node > 0 ? "(of node " + node + ")" : Integer.toString(port);
+        return node > 0
+                ? "(of node " + node + ")"
+                : known.getOrDefault(port, Integer.toString(port));
     }
 }

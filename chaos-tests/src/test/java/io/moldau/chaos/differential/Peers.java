@@ -49,6 +49,10 @@ final class Peers {
     private final List<Asked> asked = new ArrayList<>();
     private final Set<Asked> heard = new HashSet<>();
     private int rounds;
+    private boolean isSyncing;
+
+    /// The member id of the waiting client if its request has another one; otherwise empty.
+    private String replacedId = "";
 
     private record Asked(String client, ApiKeys key, short version, ApiMessage request, int id) {}
 
@@ -71,6 +75,11 @@ final class Peers {
     /// How long the answer to a request may take, until it is clear that it waits for the others.
     /// What they do must not depend on how busy the machine is.
     long patienceMs(ApiMessage request) {
+        isSyncing = request instanceof SyncGroupRequestData;
+        if (request instanceof JoinGroupRequestData join
+                && !join.memberId().equals(memory.member(group, waiting).id())) {
+            replacedId = memory.member(group, waiting).id();
+        }
         if (request instanceof SyncGroupRequestData sync) {
             var member = memory.member(group, waiting);
             boolean waitsForLeader =
@@ -88,6 +97,9 @@ final class Peers {
         var now = described();
         if (++rounds > STRANGERS_AFTER) {
             strangers(now).forEach(this::leave);
+            if (!replacedId.isEmpty()) {
+                leave(replacedId);
+            }
         }
         switch (now.groupState()) {
             case "PreparingRebalance" -> {
@@ -99,7 +111,7 @@ final class Peers {
             case "CompletingRebalance" ->
                     memory.members(group)
                             .forEach((client, member) -> {
-                                if (!member.others().isEmpty()) {
+                                if (isSyncing && !member.others().isEmpty()) {
                                     send(client, ApiKeys.SYNC_GROUP, sync(member));
                                 }
                             });
@@ -108,7 +120,7 @@ final class Peers {
     }
 
     private ApiMessage sync(Member leader) {
-        return GroupSteps.sync(memory.onWire(group), leader);
+        return GroupSteps.sync(memory, group, leader, false);
     }
 
     /// Who is refused gives up, as clients do, and is not waited for any longer.

@@ -35,7 +35,8 @@ final class RecordSteps {
     ///
     /// @param gap 0 where the sequence number is the next one
     record Batch(int codec, int count, int bytes, long afterOriginMs, boolean idempotent, int gap) {
-        MemoryRecords records(Memory memory, String client, String partition) {
+        MemoryRecords records(
+                Memory memory, String client, String partition, boolean isTransactional) {
             var producer = idempotent ? memory.producer(client) : Memory.Producer.NONE;
             // They go on with 0 after the largest: that one is before the first.
             int sequence =
@@ -52,7 +53,9 @@ final class RecordSteps {
                             RecordBatch.NO_TIMESTAMP,
                             producer.id(),
                             producer.epoch(),
-                            sequence)) {
+                            sequence,
+                            isTransactional && producer.id() >= 0,
+                            RecordBatch.NO_PARTITION_LEADER_EPOCH)) {
                 for (int i = 0; i < count; i++) {
                     builder.append(
                             memory.times().originMs() + afterOriginMs + i,
@@ -64,21 +67,30 @@ final class RecordSteps {
         }
     }
 
-    private Batch batch() {
+    private Batch batch(boolean isTransactional) {
         return new Batch(
                 draw.below(CODECS.size()),
                 1 + draw.below(4),
                 draw.any(0, 10, 10, 100, 1000),
                 draw.below(1_000),
-                draw.chance(0.4),
-                draw.chance(0.8) ? 0 : draw.any(-1, -2, 1, 5));
+                isTransactional || draw.chance(0.4),
+                draw.chance(isTransactional ? 0.95 : 0.8) ? 0 : draw.any(-1, -2, 1, 5));
     }
 
     Step produce() {
         var client = draw.any("p", "q");
         var topic = draw.topic();
-        var partitions = draw.partitions(topic);
-        var batch = batch();
+        return produce(client, topic, draw.partitions(topic), false, null);
+    }
+
+    /// @param transactionalId of the request; null for none
+    Step produce(
+            String client,
+            String topic,
+            List<Integer> partitions,
+            boolean isTransactional,
+            String transactionalId) {
+        var batch = batch(isTransactional);
         short acks = draw.any((short) 1, (short) -1, (short) -1);
         return draw.partitionStep(
                 client,
@@ -98,11 +110,18 @@ final class RecordSteps {
                                 .add(
                                         new ProduceRequestData.PartitionProduceData()
                                                 .setIndex(partition)
-                                                .setRecords(batch.records(memory, client, name)));
+                                                .setRecords(
+                                                        batch.records(
+                                                                memory,
+                                                                client,
+                                                                name,
+                                                                isTransactional)));
                     }
                     var topics = new ProduceRequestData.TopicProduceDataCollection();
                     topics.add(data);
                     return new ProduceRequestData()
+                            .setTransactionalId(
+                                    transactionalId == null ? null : memory.onWire(transactionalId))
                             .setAcks(acks)
                             .setTimeoutMs(10_000)
                             .setTopicData(topics);
@@ -117,6 +136,22 @@ final class RecordSteps {
         int partitionLimit = draw.any(0, 1, 100, 1_000, 1 << 20);
         byte isolation = (byte) draw.below(2);
         int epoch = draw.any(-1, -1, 0, 1);
+        return fetch(topic, partitions, offset, limit, partitionLimit, isolation, epoch);
+    }
+
+    /// Reads the committed records of partitions from their beginning.
+    Step fetchCommitted(String topic, List<Integer> partitions) {
+        return fetch(topic, partitions, 0, 1 << 20, 1 << 20, (byte) 1, -1);
+    }
+
+    private Step fetch(
+            String topic,
+            List<Integer> partitions,
+            long offset,
+            int limit,
+            int partitionLimit,
+            byte isolation,
+            int epoch) {
         return draw.partitionStep(
                 "c",
                 topic,

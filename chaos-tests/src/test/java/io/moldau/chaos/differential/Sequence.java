@@ -12,47 +12,178 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class Sequence {
     static final int LENGTH = 50;
 
-    private final List<Supplier<Step>> kinds = new ArrayList<>();
+    /// Each draws one step, or several that follow each other.
+    private final List<Supplier<List<Step>>> kinds = new ArrayList<>();
+
+    private final List<Step> steps = new ArrayList<>();
+    private final Draw draw;
     private final RecordSteps records;
     private final TopicSteps topics;
     private final GroupSteps groups;
+    private final ConsumerGroupSteps consumers;
     private final AdminSteps admin;
 
+    /// The users that send the requests, repeated by their weight.
+    private List<String> users = List.of(Step.SUPER_USER);
+
     private Sequence(Draw draw) {
+        this.draw = draw;
         records = new RecordSteps(draw);
         topics = new TopicSteps(draw);
         groups = new GroupSteps(draw);
+        consumers = new ConsumerGroupSteps(draw, groups);
         admin = new AdminSteps(draw);
     }
 
     /// @param versions that both clusters serve
     static List<Step> of(long seed, Map<ApiKeys, Versions> versions, int nodeCount) {
-        var draw = new Draw(new Luck(seed, 0), versions, nodeCount);
-        var sequence = new Sequence(draw);
-        // A sequence is about a few things, so that they meet.
-        if (draw.chance(0.6)) {
-            sequence.addRecordSteps();
+        return new Sequence(new Draw(new Luck(seed, 0), versions, nodeCount)).drawSteps();
+    }
+
+    /// A sequence uses only some of the features, so that its requests refer to the same state.
+    private List<Step> drawSteps() {
+        steps.add(topics.createUsual());
+        if (draw.chance(0.4)) {
+            addSecuritySteps();
         }
-        if (draw.chance(0.6)) {
-            sequence.addGroupSteps();
+        boolean hasConsumers = draw.chance(0.45);
+        boolean hasTransactions = draw.chance(0.45);
+        if (hasConsumers || hasTransactions) {
+            steps.add(topics.createDeletable());
+            add(1, () -> draw.chance(0.6) ? topics.delete("c") : topics.createDeletable());
         }
-        if (sequence.kinds.isEmpty() || draw.chance(0.4)) {
-            sequence.addTopicSteps();
+        if (hasConsumers) {
+            addConsumerGroupSteps();
         }
-        if (draw.chance(0.2)) {
-            sequence.addOperatorSteps();
+        if (hasTransactions) {
+            addTransactionSteps(hasConsumers);
         }
-        var steps = new ArrayList<Step>();
-        steps.add(sequence.topics.createUsual());
+        double others = hasConsumers || hasTransactions ? 0.5 : 1;
+        if (draw.chance(0.7 * others)) {
+            addRecordSteps();
+        }
+        if (draw.chance(0.7 * others)) {
+            addGroupSteps();
+        }
+        if (kinds.isEmpty() || draw.chance(0.5 * others)) {
+            addTopicSteps();
+        }
+        if (draw.chance(0.3 * others)) {
+            addOperatorSteps();
+        }
         while (steps.size() < LENGTH) {
-            steps.add(draw.any(sequence.kinds).get());
+            steps.addAll(draw.any(kinds).get());
         }
         return steps;
     }
 
     private void add(int weight, Supplier<Step> kind) {
+        addSeries(weight, () -> List.of(kind.get()));
+    }
+
+    /// One user sends all steps of a series.
+    private void addSeries(int weight, Supplier<List<Step>> kind) {
+        addAs(weight, () -> draw.any(users), kind);
+    }
+
+    private void addAs(int weight, Supplier<String> user, Supplier<List<Step>> kind) {
         for (int i = 0; i < weight; i++) {
-            kinds.add(kind);
+            kinds.add(() -> {
+                var name = user.get();
+                return kind.get().stream().map(step -> step.as(name)).toList();
+            });
+        }
+    }
+
+    private void addSecuritySteps() {
+        var credentials = new UserSteps(draw);
+        var acls = new AclSteps(draw);
+        steps.add(credentials.createInitial());
+        steps.add(acls.createInitial());
+        users = List.of(Step.SUPER_USER, "ann", "ann", "bob");
+        addPrivileged(2, acls::create);
+        addPrivileged(1, acls::delete);
+        addPrivileged(1, acls::describe);
+        if (draw.chance(0.4)) {
+            addPrivileged(2, credentials::alter);
+            addPrivileged(1, credentials::describe);
+        }
+        if (draw.chance(0.4)) {
+            var quotas = new QuotaSteps(draw);
+            addPrivileged(3, quotas::alter);
+            addPrivileged(2, quotas::describe);
+            steps.addAll(quotas.exceed(records));
+        }
+        if (draw.chance(0.6)) {
+            steps.add(acls.createSeveral());
+        }
+        if (draw.chance(0.4)) {
+            var tokens = new TokenSteps(draw);
+            steps.add(tokens.create().as("ann"));
+            users = List.of(Step.SUPER_USER, "ann", "ann", "ann", "bob", "bob", Step.TOKEN);
+            add(2, tokens::create);
+            add(2, tokens::renew);
+            add(2, tokens::expire);
+            add(2, tokens::describe);
+        }
+    }
+
+    /// Adds a request that needs a cluster permission, and is mostly sent by the super user.
+    private void addPrivileged(int weight, Supplier<Step> kind) {
+        addAs(
+                weight,
+                () -> draw.chance(0.8) ? Step.SUPER_USER : draw.any(users),
+                () -> List.of(kind.get()));
+    }
+
+    private void addConsumerGroupSteps() {
+        if (draw.chance(0.3)) {
+            steps.addAll(groups.joinAndSync("g"));
+            addSeries(1, () -> groups.joinAndSync("g"));
+            add(1, groups::heartbeat);
+        }
+        add(2, consumers::join);
+        add(10, consumers::heartbeat);
+        add(2, consumers::leave);
+        add(1, consumers::remove);
+        add(3, consumers::describe);
+        add(2, consumers::commit);
+        add(1, consumers::fetchOffsets);
+        add(1, consumers::deleteOffsets);
+        add(
+                1,
+                () ->
+                        draw.<Supplier<Step>>any(
+                                        List.of(groups::list, groups::delete, groups::describe))
+                                .get());
+        addSeries(1, consumers::regexSubscription);
+    }
+
+    private void addTransactionSteps(boolean hasConsumers) {
+        var transactions =
+                new TransactionSteps(
+                        draw,
+                        records,
+                        groups,
+                        admin,
+                        () ->
+                                hasConsumers
+                                        ? consumers.committer()
+                                        : Committer.classic("m", draw.any(0, 0, 0, -1)));
+        steps.addAll(transactions.initAll());
+        add(2, transactions::init);
+        addSeries(4, transactions::send);
+        addSeries(hasConsumers ? 6 : 2, transactions::sendOffsets);
+        addSeries(1, transactions::overlapOffsets);
+        addSeries(1, transactions::consecutive);
+        add(4, transactions::end);
+        add(2, transactions::describe);
+        add(1, transactions::list);
+        add(3, transactions::fetch);
+        add(1, transactions::fetchOffsets);
+        add(1, transactions::describeProducers);
+        if (draw.chance(0.3)) {
+            addSeries(1, transactions::timeOut);
         }
     }
 

@@ -3,15 +3,19 @@ package io.moldau.chaos.differential;
 import io.moldau.chaos.differential.Step.About;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -20,6 +24,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.ResponseHeader;
 
 /// One sequence on one cluster: its connections, and what that cluster told in the course of it.
@@ -36,27 +41,62 @@ final class Session implements AutoCloseable {
                     ApiKeys.ALTER_CONFIGS,
                     ApiKeys.INCREMENTAL_ALTER_CONFIGS,
                     ApiKeys.ELECT_LEADERS,
-                    ApiKeys.ALTER_PARTITION_REASSIGNMENTS);
+                    ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                    ApiKeys.CREATE_ACLS,
+                    ApiKeys.DELETE_ACLS,
+                    ApiKeys.ALTER_CLIENT_QUOTAS);
+
+    /// Likewise; after these the users also authenticate again.
+    private static final Set<ApiKeys> CREDENTIAL_CHANGES =
+            Set.of(
+                    ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                    ApiKeys.CREATE_DELEGATION_TOKEN,
+                    ApiKeys.RENEW_DELEGATION_TOKEN,
+                    ApiKeys.EXPIRE_DELEGATION_TOKEN);
+
+    /// Clients retry after these errors.
+    private static final Set<String> RETRIABLE =
+            Set.of(
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS.name(),
+                    Errors.CONCURRENT_TRANSACTIONS.name());
+
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /// All that a sequence may have made.
     private static final List<String> TOPICS = List.of("a", "b", "c", "d", "c.d", "c_d", "odd");
 
-    private static final List<String> GROUPS = List.of("g", "h", "none", "much", "odd");
+    private static final List<String> GROUPS =
+            List.of("g", "h", "none", "much", "odd", ConsumerGroupSteps.REGEX_GROUP);
 
     private final Cluster cluster;
     private final Names names;
     private final Times times;
     private final Memory memory;
-    private final Map<String, Connection> connections = new HashMap<>();
+    private final ClientConnections connections;
+    private final TransactionTracker transactions;
+    private boolean hasAcls;
 
     Session(Cluster cluster, long sequence, Times times) {
         this.cluster = cluster;
         this.names = new Names(sequence, cluster.ports());
         this.times = times;
         this.memory = new Memory(names, times);
+        this.connections = new ClientConnections(cluster, memory);
+        this.transactions =
+                new TransactionTracker(
+                        cluster, (topic, index) -> memory.leader(names.plain(topic), index) - 1);
+        cluster.saslPorts()
+                .forEach(port ->
+                        names.learn(
+                                port,
+                                "(SASL of node %s)"
+                                        .formatted(cluster.saslPorts().indexOf(port) + 1)));
     }
 
     Exchange carryOut(Step step) {
+        if (!step.isImmediate()) {
+            transactions.awaitSettled();
+        }
         var request = step.request().of(memory, step.version());
         var schema = step.key().messageType.requestSchemas()[step.version()];
         var body = MessageUtil.toByteBufferAccessor(request, step.version()).buffer();
@@ -66,18 +106,100 @@ final class Session implements AutoCloseable {
             request.read(new ByteBufferAccessor(body.duplicate()), step.version());
         }
         var asked = Fields.of(schema.read(body.duplicate()), names, times);
-        var answer = answer(step, request, body);
-        while (answer.containsValue(Errors.COORDINATOR_LOAD_IN_PROGRESS.name())) {
-            answer = answer(step, request, body); // As clients do.
+        var key =
+                new ClientConnections.Key(
+                        step.client(),
+                        step.user(),
+                        Math.floorMod(
+                                responsible(step.about()) + step.away(), cluster.ports().size()));
+        if (request instanceof ConsumerGroupHeartbeatRequestData heartbeat
+                && memory.consumers().hasPreviousEpoch(step.client(), heartbeat)) {
+            asked.put("(epoch)", "previous");
         }
-        settle(step, request, answer.containsValue(Errors.NONE.name()));
-        return new Exchange(step, asked, answer);
+        transactions.beforeSending(request);
+        var answer = answerWithRetries(step, key, request, body);
+        boolean isDone = answer.containsValue(Errors.NONE.name());
+        if (isDone
+                && request instanceof ConsumerGroupHeartbeatRequestData join
+                && join.subscribedTopicRegex() != null
+                && join.memberEpoch() == 0) {
+            answer = awaitRegexResolution(step, key, join);
+        }
+        // A throttled connection is not read for a while, and a handshake begins a new login.
+        if (answer.containsValue(Fields.THROTTLED) || step.key() == ApiKeys.SASL_HANDSHAKE) {
+            connections.disconnect(key);
+        }
+        var divergence = transactions.divergenceAfter(request, isDone);
+        settle(step, request, isDone);
+        return new Exchange(step, asked, answer, targets(step), divergence);
     }
 
-    private Map<String, String> answer(Step step, ApiMessage request, ByteBuffer body) {
-        int node = Math.floorMod(responsible(step.about()) + step.away(), cluster.ports().size());
-        var connection = connection(step.client(), node);
-        var peers = peers(step.client(), request, node);
+    private Map<String, String> answerWithRetries(
+            Step step, ClientConnections.Key key, ApiMessage request, ByteBuffer body) {
+        long deadlineNs = deadlineNs();
+        var answer = answer(step, key, request, body);
+        while (answer.values().stream().anyMatch(RETRIABLE::contains)
+                && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(RETRY_NS);
+            answer = answer(step, key, request, body);
+        }
+        return answer;
+    }
+
+    private static long deadlineNs() {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    }
+
+    /// Kafka resolves a regular expression in the background. The member repeats its heartbeat
+    /// until the group has partitions, if its user can see a matching topic.
+    ///
+    /// @return the response to the last heartbeat
+    private Map<String, String> awaitRegexResolution(
+            Step step, ClientConnections.Key key, ConsumerGroupHeartbeatRequestData join) {
+        var visible =
+                (MetadataResponseData)
+                        connections.get(key).ask(ApiKeys.METADATA, ownTopics(), (short) 12);
+        boolean hasMatch =
+                visible.topics().stream()
+                        .anyMatch(topic ->
+                                topic.errorCode() == 0
+                                        && topic.name().matches(join.subscribedTopicRegex()));
+        long deadlineNs = deadlineNs();
+        Map<String, String> answer;
+        do {
+            LockSupport.parkNanos(RETRY_NS);
+            var member = memory.consumers().get(names.plain(join.groupId()), step.client());
+            var again =
+                    join.duplicate()
+                            .setMemberEpoch(member.epoch())
+                            .setTopicPartitions(member.assigned());
+            answer =
+                    answer(
+                            step,
+                            key,
+                            again,
+                            MessageUtil.toByteBufferAccessor(again, step.version()).buffer());
+        } while (hasMatch
+                && targets(step).partitions().isEmpty()
+                && System.nanoTime() - deadlineNs < 0);
+        return answer;
+    }
+
+    private TargetAssignment targets(Step step) {
+        return step.about() instanceof About.Group(var group)
+                        && memory.consumers().hasHadMembers(group)
+                ? TargetAssignment.of(cluster, names, group)
+                : TargetAssignment.NONE;
+    }
+
+    private Map<String, String> answer(
+            Step step, ClientConnections.Key key, ApiMessage request, ByteBuffer body) {
+        var loginError = connections.connect(key);
+        if (loginError != Errors.NONE) {
+            return Map.of("", "(authentication failed: " + loginError.name() + ")");
+        }
+        var connection = connections.get(key);
+        var peers = peers(step.client(), request, key.node());
         long patienceMs = peers.map(each -> each.patienceMs(request)).orElse(0L);
         int id = connection.send(step.key(), step.version(), body);
         boolean isAnswered = !(request instanceof ProduceRequestData sent && sent.acks() == 0);
@@ -91,10 +213,10 @@ final class Session implements AutoCloseable {
                 return isAnswered ? read(step, request, answer.get()) : Map.of("", Exchange.NONE);
             }
         } catch (SocketTimeoutException e) {
-            disconnect(step.client(), node);
+            connections.disconnect(key);
             return Map.of("", Exchange.SILENT);
         }
-        disconnect(step.client(), node);
+        connections.disconnect(key);
         return Map.of("", Exchange.CLOSED);
     }
 
@@ -103,7 +225,10 @@ final class Session implements AutoCloseable {
         return switch (subject) {
             case About.Cluster() -> 0;
             case About.Partition(var topic, var index) -> memory.leader(topic, index) - 1;
-            case About.Group(var group) -> cluster.coordinator(names.onWire(group));
+            case About.Group(var group) ->
+                    cluster.coordinator(CoordinatorType.GROUP, names.onWire(group));
+            case About.Transaction(var id) ->
+                    cluster.coordinator(CoordinatorType.TRANSACTION, names.onWire(id));
         };
     }
 
@@ -130,8 +255,14 @@ final class Session implements AutoCloseable {
                 .map(onWire ->
                         new Peers(
                                 memory,
-                                each -> connection(each, node),
-                                each -> disconnect(each, node),
+                                each ->
+                                        connections.get(
+                                                new ClientConnections.Key(
+                                                        each, Step.SUPER_USER, node)),
+                                each ->
+                                        connections.disconnect(
+                                                new ClientConnections.Key(
+                                                        each, Step.SUPER_USER, node)),
                                 names.plain(onWire),
                                 client));
     }
@@ -151,6 +282,14 @@ final class Session implements AutoCloseable {
 
     /// Waits until what comes next no longer depends on when it comes.
     private void settle(Step step, ApiMessage request, boolean isDone) {
+        if (isDone) {
+            transactions.onSuccess(request);
+            hasAcls |= step.key() == ApiKeys.CREATE_ACLS;
+        }
+        if (isDone && CREDENTIAL_CHANGES.contains(step.key())) {
+            cluster.settle();
+            connections.disconnectUsers();
+        }
         if (isDone && CHANGES.contains(step.key())) {
             if (step.key() == ApiKeys.ALTER_PARTITION_REASSIGNMENTS) {
                 cluster.awaitMoves();
@@ -175,22 +314,21 @@ final class Session implements AutoCloseable {
                 .setAllowAutoTopicCreation(false);
     }
 
-    private Connection connection(String client, int node) {
-        return connections.computeIfAbsent(
-                client + node, _ -> new Connection(cluster.ports().get(node), client));
-    }
-
-    private void disconnect(String client, int node) {
-        connections.remove(client + node).close();
-    }
-
     /// Leaves nothing behind: the next sequences are not to be slower than the first ones.
     @Override
     public void close() {
-        connections.values().forEach(Connection::close);
+        connections.close();
+        transactions.abortAll();
+        if (hasAcls) {
+            cluster.ask(ApiKeys.DELETE_ACLS, AclSteps.deleteAll(memory), (short) 3);
+        }
         cluster.deleteTopics(TOPICS.stream().map(names::onWire).toList());
         for (var group : GROUPS) {
-            var members = memory.members(group).values().stream().map(Memory.Member::id).toList();
+            var members =
+                    Stream.concat(
+                                    memory.members(group).values().stream().map(Memory.Member::id),
+                                    memory.consumers().ids(group).stream())
+                            .toList();
             if (!members.isEmpty()) {
                 cluster.leaveGroup(names.onWire(group), members);
             }

@@ -3,21 +3,31 @@ package io.moldau.chaos.differential;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// One request of a sequence. It is made anew for each cluster from what that one told before.
+/// One request of a sequence. It is built for each cluster from that cluster's earlier responses.
 ///
-/// @param client who asks, on a connection of its own; also the name of the producer or member that
-///   the answer is about
+/// @param client the client id, with a connection of its own; also the name of the producer or
+///   member that the response refers to
+/// @param user the SCRAM user that the connection authenticates as, [#TOKEN] or [#SUPER_USER]
 /// @param about which node is responsible
-/// @param away which node is asked: 0 is the responsible one, 1 the next one, and so on
-/// @param mutation the seed by which one of the request's fields is made wrong; 0 where none is
+/// @param away which node receives the request: 0 is the responsible one, 1 the next one, and so on
+/// @param mutation the seed by which one of the request's fields is made invalid; 0 for none
+/// @param isImmediate whether the request is sent without waiting for a transaction with a short
+///   timeout to be aborted
 record Step(
         String client,
+        String user,
         About about,
         int away,
         ApiKeys key,
         short version,
         long mutation,
+        boolean isImmediate,
         Request request) {
+    /// Connects to the plaintext listener, whose anonymous principal is a super user.
+    static final String SUPER_USER = "";
+
+    /// Authenticates with the most recently created delegation token.
+    static final String TOKEN = "token";
 
     @FunctionalInterface
     interface Request {
@@ -31,13 +41,33 @@ record Step(
         record Partition(String topic, int index) implements About {}
 
         record Group(String name) implements About {}
+
+        record Transaction(String id) implements About {}
     }
 
     Step about(About subject) {
-        return new Step(client, subject, away, key, version, mutation, request);
+        return new Step(client, user, subject, away, key, version, mutation, isImmediate, request);
     }
 
     Step withMutation(long seed) {
-        return new Step(client, about, away, key, version, seed, request);
+        return new Step(client, user, about, away, key, version, seed, isImmediate, request);
+    }
+
+    Step withVersion(long other) {
+        return new Step(
+                client, user, about, away, key, (short) other, mutation, isImmediate, request);
+    }
+
+    Step as(String name) {
+        return new Step(client, name, about, away, key, version, mutation, isImmediate, request);
+    }
+
+    /// The same request, unchanged and sent to the responsible node.
+    Step exact() {
+        return new Step(client, user, about, 0, key, version, 0, isImmediate, request);
+    }
+
+    Step immediate() {
+        return new Step(client, user, about, away, key, version, mutation, true, request);
     }
 }

@@ -80,8 +80,24 @@ final class TopicSteps {
                 });
     }
 
+    /// Creates the topic that transactions and consumer groups use while it is deleted and created
+    /// again.
+    Step createDeletable() {
+        return draw.exactStep(
+                "admin",
+                ApiKeys.CREATE_TOPICS,
+                (memory, _) -> {
+                    var topics = new CreateTopicsRequestData.CreatableTopicCollection();
+                    topics.add(topic(memory.onWire("c"), 1, Map.of()));
+                    return new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS);
+                });
+    }
+
     Step delete() {
-        var name = draw.any("c", "c", "d", "none");
+        return delete(draw.any("c", "c", "d", "none"));
+    }
+
+    Step delete(String name) {
         return draw.step(
                 "admin",
                 ApiKeys.DELETE_TOPICS,

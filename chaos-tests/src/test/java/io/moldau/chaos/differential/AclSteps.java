@@ -1,0 +1,267 @@
+package io.moldau.chaos.differential;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+
+/// Requests that create, describe and delete ACLs.
+///
+/// Every ACL and filter names a principal or a resource of its own sequence, so that concurrent
+/// sequences do not affect each other. For the same reason these requests are never mutated.
+final class AclSteps {
+    private static final String ANY = "*";
+
+    private final Draw draw;
+
+    /// The ACLs drawn so far; filters are derived from them.
+    private final List<Acl> drawn = new ArrayList<>();
+
+    private record Acl(
+            ResourceType type,
+            String name,
+            PatternType pattern,
+            String user,
+            String host,
+            AclOperation operation,
+            AclPermissionType permission) {
+        String resourceName(Memory memory) {
+            if (type == ResourceType.CLUSTER || name.equals(ANY)) {
+                return name;
+            }
+            return (type == ResourceType.USER ? "User:" : "") + memory.onWire(name);
+        }
+
+        String principal(Memory memory) {
+            return "User:" + (user.equals(ANY) ? ANY : memory.onWire(user));
+        }
+
+        AclCreation creation(Memory memory) {
+            return new AclCreation()
+                    .setResourceType(type.code())
+                    .setResourceName(resourceName(memory))
+                    .setResourcePatternType(pattern.code())
+                    .setPrincipal(principal(memory))
+                    .setHost(host)
+                    .setOperation(operation.code())
+                    .setPermissionType(permission.code());
+        }
+    }
+
+    AclSteps(Draw draw) {
+        this.draw = draw;
+    }
+
+    /// Gives `ann` most permissions and `bob` the group, the transactional ids and one topic.
+    Step createInitial() {
+        var acls = new ArrayList<Acl>();
+        for (var type :
+                List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)) {
+            acls.add(allowAll(type, "", PatternType.PREFIXED, "ann"));
+            if (type == ResourceType.TOPIC) {
+                acls.add(allowAll(type, draw.any("a", "b"), PatternType.LITERAL, "bob"));
+            } else if (draw.chance(0.8)) {
+                acls.add(allowAll(type, ANY, PatternType.LITERAL, "bob"));
+            }
+        }
+        return create(acls);
+    }
+
+    Step createSeveral() {
+        return create(IntStream.range(0, 2 + draw.below(4)).mapToObj(_ -> acl()).toList());
+    }
+
+    private static Acl allowAll(ResourceType type, String name, PatternType pattern, String user) {
+        return new Acl(type, name, pattern, user, ANY, AclOperation.ALL, AclPermissionType.ALLOW);
+    }
+
+    Step create() {
+        if (draw.chance(0.1)) {
+            var invalid =
+                    draw.any(
+                            new Acl(
+                                    ResourceType.CLUSTER,
+                                    "other",
+                                    PatternType.LITERAL,
+                                    "ann",
+                                    ANY,
+                                    AclOperation.ALTER,
+                                    AclPermissionType.ALLOW),
+                            allowAll(ResourceType.TOPIC, "a", PatternType.MATCH, "ann"),
+                            new Acl(
+                                    ResourceType.TOPIC,
+                                    "a",
+                                    PatternType.LITERAL,
+                                    "ann",
+                                    ANY,
+                                    AclOperation.ANY,
+                                    AclPermissionType.ALLOW));
+            // Kafka fails the whole request for the other two.
+            return request(
+                    invalid.type() == ResourceType.CLUSTER
+                            ? List.of(acl(), invalid)
+                            : List.of(invalid));
+        }
+        return create(draw.chance(0.7) ? List.of(acl()) : List.of(acl(), acl()));
+    }
+
+    private Step create(List<Acl> acls) {
+        drawn.addAll(acls);
+        return request(acls);
+    }
+
+    private Step request(List<Acl> acls) {
+        return draw.exactStep(
+                "admin",
+                ApiKeys.CREATE_ACLS,
+                (memory, _) ->
+                        new CreateAclsRequestData()
+                                .setCreations(
+                                        acls.stream().map(acl -> acl.creation(memory)).toList()));
+    }
+
+    private Acl acl() {
+        var type =
+                draw.any(
+                        ResourceType.TOPIC,
+                        ResourceType.TOPIC,
+                        ResourceType.TOPIC,
+                        ResourceType.GROUP,
+                        ResourceType.TRANSACTIONAL_ID,
+                        ResourceType.CLUSTER,
+                        ResourceType.USER);
+        var name =
+                switch (type) {
+                    case TOPIC -> draw.any("a", "b", "c", "", ANY);
+                    case GROUP -> draw.any("g", "h", "", ANY);
+                    case TRANSACTIONAL_ID -> draw.any("x", "y", "", ANY);
+                    case USER -> draw.any(UserSteps.USERS);
+                    default -> "kafka-cluster";
+                };
+        var operation =
+                switch (type) {
+                    case USER ->
+                            draw.any(
+                                    AclOperation.CREATE_TOKENS,
+                                    AclOperation.DESCRIBE_TOKENS,
+                                    AclOperation.ALL);
+                    case CLUSTER ->
+                            draw.any(
+                                    AclOperation.CREATE,
+                                    AclOperation.ALTER,
+                                    AclOperation.DESCRIBE,
+                                    AclOperation.ALTER_CONFIGS,
+                                    AclOperation.DESCRIBE_CONFIGS,
+                                    AclOperation.IDEMPOTENT_WRITE);
+                    default ->
+                            draw.any(
+                                    AclOperation.READ,
+                                    AclOperation.READ,
+                                    AclOperation.WRITE,
+                                    AclOperation.DESCRIBE,
+                                    AclOperation.ALL,
+                                    AclOperation.CREATE,
+                                    AclOperation.DELETE,
+                                    AclOperation.ALTER,
+                                    AclOperation.ALTER_CONFIGS,
+                                    AclOperation.DESCRIBE_CONFIGS);
+                };
+        // InitProducerId needs WRITE on any topic, so that ACL for all users would affect other
+        // sequences.
+        boolean mayNameAllUsers =
+                type != ResourceType.CLUSTER
+                        && !name.equals(ANY)
+                        && !(type == ResourceType.TOPIC
+                                && (operation == AclOperation.WRITE
+                                        || operation == AclOperation.ALL));
+        var user = mayNameAllUsers && draw.chance(0.15) ? ANY : draw.any(UserSteps.USERS);
+        return new Acl(
+                type,
+                name,
+                name.isEmpty() ? PatternType.PREFIXED : PatternType.LITERAL,
+                user,
+                draw.any(ANY, ANY, ANY, "127.0.0.1", "127.0.0.2"),
+                operation,
+                draw.chance(
+                                user.equals("ann")
+                                                && type != ResourceType.CLUSTER
+                                                && type != ResourceType.USER
+                                        ? 0.7
+                                        : 0.2)
+                        ? AclPermissionType.DENY
+                        : AclPermissionType.ALLOW);
+    }
+
+    /// A filter that matches an ACL drawn earlier, and possibly others.
+    private Function<Memory, DeleteAclsFilter> filter() {
+        var acl = draw.any(drawn);
+        boolean byPrincipal = !acl.user().equals(ANY);
+        boolean anyResource = byPrincipal && draw.chance(0.2);
+        var pattern = draw.any(acl.pattern(), PatternType.ANY, PatternType.MATCH);
+        boolean anyEntry = draw.chance(0.4);
+        return memory ->
+                new DeleteAclsFilter()
+                        .setResourceTypeFilter((anyResource ? ResourceType.ANY : acl.type()).code())
+                        .setResourceNameFilter(anyResource ? null : acl.resourceName(memory))
+                        .setPatternTypeFilter(pattern.code())
+                        .setPrincipalFilter(acl.principal(memory))
+                        .setHostFilter(anyEntry ? null : acl.host())
+                        .setOperation((anyEntry ? AclOperation.ANY : acl.operation()).code())
+                        .setPermissionType(
+                                (anyEntry ? AclPermissionType.ANY : acl.permission()).code());
+    }
+
+    Step delete() {
+        var filter = filter();
+        return draw.exactStep(
+                "admin",
+                ApiKeys.DELETE_ACLS,
+                (memory, _) ->
+                        new DeleteAclsRequestData().setFilters(List.of(filter.apply(memory))));
+    }
+
+    Step describe() {
+        var drawnFilter = filter();
+        return draw.exactStep(
+                "admin",
+                ApiKeys.DESCRIBE_ACLS,
+                (memory, _) -> {
+                    var filter = drawnFilter.apply(memory);
+                    return new DescribeAclsRequestData()
+                            .setResourceTypeFilter(filter.resourceTypeFilter())
+                            .setResourceNameFilter(filter.resourceNameFilter())
+                            .setPatternTypeFilter(filter.patternTypeFilter())
+                            .setPrincipalFilter(filter.principalFilter())
+                            .setHostFilter(filter.hostFilter())
+                            .setOperation(filter.operation())
+                            .setPermissionType(filter.permissionType());
+                });
+    }
+
+    /// Deletes the ACLs of a sequence's users.
+    static DeleteAclsRequestData deleteAll(Memory memory) {
+        return new DeleteAclsRequestData()
+                .setFilters(
+                        UserSteps.USERS.stream()
+                                .map(user ->
+                                        new DeleteAclsFilter()
+                                                .setResourceTypeFilter(ResourceType.ANY.code())
+                                                .setResourceNameFilter(null)
+                                                .setPatternTypeFilter(PatternType.ANY.code())
+                                                .setPrincipalFilter("User:" + memory.onWire(user))
+                                                .setHostFilter(null)
+                                                .setOperation(AclOperation.ANY.code())
+                                                .setPermissionType(AclPermissionType.ANY.code()))
+                                .toList());
+    }
+}

@@ -1,0 +1,100 @@
+package io.moldau.chaos.differential;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The state of a sequence's KIP-848 consumers on one cluster, as the clients would keep it.
+final class ConsumerMembers {
+    private final Names names;
+    private final Map<String, Map<String, Member>> groups = new HashMap<>();
+
+    /// @param instanceId null for a dynamic member
+    /// @param assigned the last assignment that the member received
+    /// @param owned the partitions that the member reported last
+    record Member(
+            String id,
+            int epoch,
+            int previousEpoch,
+            String instanceId,
+            List<TopicPartitions> assigned,
+            List<TopicPartitions> owned) {
+        private static final Member NONE = new Member("", 0, 0, null, List.of(), List.of());
+
+        boolean hasJoined() {
+            return epoch > 0;
+        }
+    }
+
+    ConsumerMembers(Names names) {
+        this.names = names;
+    }
+
+    Member get(String group, String client) {
+        return groups.getOrDefault(group, Map.of()).getOrDefault(client, Member.NONE);
+    }
+
+    List<String> ids(String group) {
+        return groups.getOrDefault(group, Map.of()).values().stream().map(Member::id).toList();
+    }
+
+    /// Whether the request has the epoch that the member had before its current one.
+    boolean hasPreviousEpoch(String client, ConsumerGroupHeartbeatRequestData request) {
+        return request.memberEpoch() > 0
+                && request.memberEpoch()
+                        == get(names.plain(request.groupId()), client).previousEpoch();
+    }
+
+    /// Whether a consumer has ever joined the group.
+    boolean hasHadMembers(String group) {
+        return groups.containsKey(group);
+    }
+
+    void learn(
+            String client,
+            ConsumerGroupHeartbeatRequestData request,
+            ConsumerGroupHeartbeatResponseData response) {
+        var group = names.plain(request.groupId());
+        var before = get(group, client);
+        var error = Errors.forCode(response.errorCode());
+        if (error == Errors.NONE) {
+            if (request.memberId().isEmpty()) {
+                names.learn(response.memberId(), "(id of " + client + ")");
+            }
+            groups.computeIfAbsent(group, _ -> new HashMap<>())
+                    .put(client, after(before, request, response));
+        } else if (before.hasJoined()
+                && error == Errors.UNKNOWN_MEMBER_ID
+                && before.id().equals(request.memberId())) {
+            groups.get(group).remove(client);
+        }
+    }
+
+    private static Member after(
+            Member before,
+            ConsumerGroupHeartbeatRequestData request,
+            ConsumerGroupHeartbeatResponseData response) {
+        var assigned =
+                response.assignment() == null
+                        ? before.assigned()
+                        : response.assignment().topicPartitions().stream()
+                                .map(topic ->
+                                        new TopicPartitions()
+                                                .setTopicId(topic.topicId())
+                                                .setPartitions(topic.partitions()))
+                                .toList();
+        return new Member(
+                response.memberId(),
+                response.memberEpoch(),
+                response.memberEpoch() == before.epoch()
+                        ? before.previousEpoch()
+                        : request.memberEpoch(),
+                request.memberEpoch() == 0 ? request.instanceId() : before.instanceId(),
+                assigned,
+                request.topicPartitions() == null ? before.owned() : request.topicPartitions());
+    }
+}

@@ -1,0 +1,92 @@
+package io.moldau.chaos.differential;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+
+/// The partitions that the assignor chose for each member of a consumer group.
+///
+/// @param partitions `topic-index`, by member; members without partitions are omitted
+/// @param hasSharedTopic whether two members subscribe to the same topic
+/// @param hasUnsubscribedMember whether a member without any subscription has partitions
+record TargetAssignment(
+        Map<String, Set<String>> partitions,
+        boolean hasSharedTopic,
+        boolean hasUnsubscribedMember) {
+    static final TargetAssignment NONE = new TargetAssignment(Map.of(), false, false);
+
+    /// Describes the group as a super user.
+    static TargetAssignment of(Cluster cluster, Names names, String group) {
+        var onWire = names.onWire(group);
+        var response =
+                (ConsumerGroupDescribeResponseData)
+                        cluster.askCoordinator(
+                                CoordinatorType.GROUP,
+                                onWire,
+                                ApiKeys.CONSUMER_GROUP_DESCRIBE,
+                                new ConsumerGroupDescribeRequestData().setGroupIds(List.of(onWire)),
+                                (short) 1);
+        var partitions = new TreeMap<String, Set<String>>();
+        var subscribed = new HashSet<String>();
+        boolean hasSharedTopic = false;
+        boolean hasUnsubscribedMember = false;
+        for (var member : response.groups().getFirst().members()) {
+            for (var topic : member.subscribedTopicNames()) {
+                hasSharedTopic |= !subscribed.add(topic);
+            }
+            var regex = member.subscribedTopicRegex();
+            boolean hasRegex = regex != null && !regex.isEmpty();
+            hasSharedTopic |= hasRegex && !subscribed.add(regex);
+            hasUnsubscribedMember |=
+                    !hasRegex
+                            && member.subscribedTopicNames().isEmpty()
+                            && !member.targetAssignment().topicPartitions().isEmpty();
+            for (var topic : member.targetAssignment().topicPartitions()) {
+                for (int index : topic.partitions()) {
+                    partitions
+                            .computeIfAbsent(
+                                    names.ofMember(member.memberId()), _ -> new TreeSet<>())
+                            .add(names.ofTopic(topic.topicId()) + "-" + index);
+                }
+            }
+        }
+        return partitions.isEmpty()
+                ? NONE
+                : new TargetAssignment(partitions, hasSharedTopic, hasUnsubscribedMember);
+    }
+
+    /// Whether both distribute the same partitions equally evenly, but to different members.
+    /// Kafka's choice between them depends on the hash order of random ids.
+    ///
+    /// Called on Kafka's assignment, which may also include a member that subscribes to nothing.
+    boolean isAlternativeTo(TargetAssignment other) {
+        if (hasUnsubscribedMember && !other.hasUnsubscribedMember) {
+            return true;
+        }
+        return hasSharedTopic
+                && other.hasSharedTopic
+                && !equals(other)
+                && all().equals(other.all())
+                && sizes().equals(other.sizes());
+    }
+
+    private List<String> all() {
+        return partitions.values().stream().flatMap(Set::stream).sorted().toList();
+    }
+
+    private List<Integer> sizes() {
+        return partitions.values().stream().map(Set::size).sorted().toList();
+    }
+
+    @Override
+    public String toString() {
+        return partitions.toString();
+    }
+}

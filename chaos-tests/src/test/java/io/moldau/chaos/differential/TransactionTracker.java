@@ -1,0 +1,201 @@
+package io.moldau.chaos.differential;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToIntBiFunction;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+
+/// Waits for the asynchronous parts of one sequence's transactions on one cluster: the markers of a
+/// transaction that has ended, and the abort of one that has a short timeout.
+final class TransactionTracker {
+    /// A transaction with this timeout is always left to time out.
+    static final int SHORT_TIMEOUT_MS = 500;
+
+    static final int LONG_TIMEOUT_MS = 600_000;
+
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final Cluster cluster;
+    private final ToIntBiFunction<String, Integer> leaders;
+
+    /// The ids whose transactions include a partition in which they have no records.
+    private final Set<String> withEmptyPartition = new HashSet<>();
+
+    /// The timeouts of the transactional ids that were initialized, by their names on the wire.
+    private final Map<String, Integer> timeoutsMs = new HashMap<>();
+
+    private boolean mayBeEnding;
+
+    /// Whether the current request is an InitProducerId with an epoch that found an open
+    /// transaction.
+    private boolean wasOngoing;
+
+    /// No transaction with a short timeout was open at this time.
+    private long settledAtNs;
+
+    /// @param leaders the index of a partition's leader, by its topic's name on the wire
+    TransactionTracker(Cluster cluster, ToIntBiFunction<String, Integer> leaders) {
+        this.leaders = leaders;
+        this.cluster = cluster;
+    }
+
+    void beforeSending(ApiMessage request) {
+        wasOngoing =
+                request instanceof InitProducerIdRequestData init
+                        && init.producerId() != -1
+                        && timeoutsMs.containsKey(init.transactionalId())
+                        && isOngoing(init.transactionalId());
+    }
+
+    void onSuccess(ApiMessage request) {
+        if (request instanceof InitProducerIdRequestData init && init.transactionalId() != null) {
+            timeoutsMs.put(init.transactionalId(), init.transactionTimeoutMs());
+            mayBeEnding = true;
+        }
+        mayBeEnding |= request instanceof EndTxnRequestData;
+    }
+
+    /// Returns after 20 seconds at the latest; later responses then show the difference.
+    void awaitSettled() {
+        if (mayBeEnding || timeoutsMs.containsValue(SHORT_TIMEOUT_MS)) {
+            long beganNs = System.nanoTime();
+            for (var id : timeoutsMs.keySet()) {
+                while (isEnding(id) && System.nanoTime() - beganNs < PATIENCE_NS) {
+                    LockSupport.parkNanos(POLL_NS);
+                }
+            }
+        }
+        mayBeEnding = false;
+        settledAtNs = System.nanoTime();
+    }
+
+    /// Returns the reason why the clusters may be in different states from this request on: the
+    /// machine was too slow, or one of the cases that [IntendedDifferences] lists has occurred.
+    Optional<String> divergenceAfter(ApiMessage request, boolean isDone) {
+        if (!isDone
+                && wasOngoing
+                && request instanceof InitProducerIdRequestData init
+                && !isOngoing(init.transactionalId())) {
+            return Optional.of("transaction aborted by a fenced producer");
+        }
+        if (isLate()) {
+            return Optional.of("slower than a transaction timeout");
+        }
+        if (withEmptyPartition.stream().anyMatch(id -> !isOngoing(id))) {
+            return Optional.of("marker in a partition without records");
+        }
+        var id =
+                switch (request) {
+                    case ProduceRequestData produce -> produce.transactionalId();
+                    case AddPartitionsToTxnRequestData add -> add.v3AndBelowTransactionalId();
+                    default -> null;
+                };
+        withEmptyPartition.remove(id);
+        if (timeoutsMs.containsKey(id) && hasEmptyPartition(describe(id))) {
+            withEmptyPartition.add(id);
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasEmptyPartition(
+            DescribeTransactionsResponseData.TransactionState transaction) {
+        return transaction.topics().stream()
+                .filter(topic -> !Topic.isInternal(topic.topic()))
+                .anyMatch(topic ->
+                        topic.partitions().stream()
+                                .anyMatch(index ->
+                                        lacksRecords(
+                                                transaction.producerId(), topic.topic(), index)));
+    }
+
+    private boolean lacksRecords(long producerId, String topic, int index) {
+        var request = new DescribeProducersRequestData();
+        request.topics()
+                .add(
+                        new DescribeProducersRequestData.TopicRequest()
+                                .setName(topic)
+                                .setPartitionIndexes(List.of(index)));
+        var response =
+                (DescribeProducersResponseData)
+                        cluster.ask(
+                                leaders.applyAsInt(topic, index),
+                                ApiKeys.DESCRIBE_PRODUCERS,
+                                request,
+                                (short) 0);
+        return response.topics().getFirst().partitions().getFirst().activeProducers().stream()
+                .noneMatch(producer ->
+                        producer.producerId() == producerId
+                                && producer.currentTxnStartOffset() >= 0);
+    }
+
+    /// Whether a transaction that began after [#awaitSettled] may have timed out by now.
+    private boolean isLate() {
+        return System.nanoTime() - settledAtNs > TimeUnit.MILLISECONDS.toNanos(SHORT_TIMEOUT_MS)
+                && timeoutsMs.entrySet().stream()
+                        .anyMatch(each ->
+                                each.getValue() == SHORT_TIMEOUT_MS
+                                        && !describe(each.getKey())
+                                                .transactionState()
+                                                .equals("Empty"));
+    }
+
+    private boolean isOngoing(String id) {
+        return describe(id).transactionState().equals("Ongoing");
+    }
+
+    private boolean isEnding(String id) {
+        var transaction = describe(id);
+        return transaction.transactionState().startsWith("Prepare")
+                || (transaction.transactionState().equals("Ongoing")
+                        && transaction.transactionTimeoutMs() == SHORT_TIMEOUT_MS);
+    }
+
+    private DescribeTransactionsResponseData.TransactionState describe(String id) {
+        var request = new DescribeTransactionsRequestData().setTransactionalIds(List.of(id));
+        var response =
+                (DescribeTransactionsResponseData)
+                        cluster.askCoordinator(
+                                CoordinatorType.TRANSACTION,
+                                id,
+                                ApiKeys.DESCRIBE_TRANSACTIONS,
+                                request,
+                                (short) 0);
+        return response.transactionStates().getFirst();
+    }
+
+    /// Aborts the open transactions, which would otherwise keep their groups from being deleted.
+    void abortAll() {
+        for (var id : timeoutsMs.keySet()) {
+            if (isOngoing(id)) {
+                var request =
+                        new InitProducerIdRequestData()
+                                .setTransactionalId(id)
+                                .setTransactionTimeoutMs(LONG_TIMEOUT_MS);
+                cluster.askCoordinator(
+                        CoordinatorType.TRANSACTION,
+                        id,
+                        ApiKeys.INIT_PRODUCER_ID,
+                        request,
+                        (short) 4);
+            }
+        }
+    }
+}
