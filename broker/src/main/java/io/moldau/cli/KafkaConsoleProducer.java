@@ -91,7 +91,8 @@ final class KafkaConsoleProducer {
     }
 
     private @Nullable String readLine(BufferedReader in) throws IOException {
-        if (session.terminal() && System.console() != null) {
+        var console = session.terminal() ? System.console() : null;
+        if (console != null && console.isTerminal()) {
             session.out().print(">");
             session.out().flush();
         }
