@@ -161,13 +161,26 @@ final class ClassicCalls {
 
     private void onSync(GroupSlot slot, ConsumerHost host, GroupEvent.Sync sync) {
         var who = new GenerationMember(sync.memberId(), sync.instanceId(), sync.generation());
-        var error = host.group.classicSync(who, table.nowMs());
+        var error =
+                host.group.classics().check(who) == Errors.NONE && !hasProtocolOfJoin(host, sync)
+                        ? Errors.INCONSISTENT_GROUP_PROTOCOL
+                        : host.group.classicSync(who, table.nowMs());
         answer(
                 slot,
                 host,
                 sync.caller(),
                 Set.of(sync.memberId()),
                 error == Errors.NONE ? synced(host, sync) : Synced.refused(error));
+    }
+
+    private static boolean hasProtocolOfJoin(ConsumerHost host, GroupEvent.Sync sync) {
+        var joined = host.group.classics().get(sync.memberId()).orElseThrow();
+        return sync.protocolType().map(Subscriptions.CONSUMER::equals).orElse(true)
+                && sync.protocolName()
+                        .map(name ->
+                                joined.protocols().stream()
+                                        .anyMatch(each -> each.name().equals(name)))
+                        .orElse(true);
     }
 
     private Synced synced(ConsumerHost host, GroupEvent.Sync sync) {

@@ -3,6 +3,7 @@ package io.moldau.chaos.differential;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -13,6 +14,8 @@ final class ConsumerMembers {
     private final Names names;
     private final Map<String, Map<String, Member>> groups = new HashMap<>();
 
+    /// @param previousEpoch the epoch that the member reported when it received its current one
+    /// @param supersededEpoch the epoch that it really had then
     /// @param instanceId null for a dynamic member
     /// @param assigned the last assignment that the member received
     /// @param owned the partitions that the member reported last
@@ -20,10 +23,11 @@ final class ConsumerMembers {
             String id,
             int epoch,
             int previousEpoch,
+            int supersededEpoch,
             String instanceId,
             List<TopicPartitions> assigned,
             List<TopicPartitions> owned) {
-        private static final Member NONE = new Member("", 0, 0, null, List.of(), List.of());
+        private static final Member NONE = new Member("", 0, 0, 0, null, List.of(), List.of());
 
         boolean hasJoined() {
             return epoch > 0;
@@ -42,11 +46,14 @@ final class ConsumerMembers {
         return groups.getOrDefault(group, Map.of()).values().stream().map(Member::id).toList();
     }
 
-    /// Whether the request has the epoch that the member had before its current one.
-    boolean hasPreviousEpoch(String client, ConsumerGroupHeartbeatRequestData request) {
-        return request.memberEpoch() > 0
-                && request.memberEpoch()
-                        == get(names.plain(request.groupId()), client).previousEpoch();
+    /// Names the request's epoch if it is one that the member had before its current one.
+    Optional<String> nameOfOldEpoch(String client, ConsumerGroupHeartbeatRequestData request) {
+        var member = get(names.plain(request.groupId()), client);
+        int epoch = request.memberEpoch();
+        if (epoch <= 0 || (epoch != member.previousEpoch() && epoch != member.supersededEpoch())) {
+            return Optional.empty();
+        }
+        return Optional.of(epoch == member.previousEpoch() ? "previous" : "superseded");
     }
 
     /// Whether a consumer has ever joined the group.
@@ -93,6 +100,9 @@ final class ConsumerMembers {
                 response.memberEpoch() == before.epoch()
                         ? before.previousEpoch()
                         : request.memberEpoch(),
+                response.memberEpoch() == before.epoch()
+                        ? before.supersededEpoch()
+                        : before.epoch(),
                 request.memberEpoch() == 0 ? request.instanceId() : before.instanceId(),
                 assigned,
                 request.topicPartitions() == null ? before.owned() : request.topicPartitions());

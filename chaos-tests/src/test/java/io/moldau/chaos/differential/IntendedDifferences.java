@@ -50,7 +50,7 @@ final class IntendedDifferences {
             return rule(api, "", field, expected, actual);
         }
 
-        /// @param asked is found in the text `REQUEST => KAFKA'S RESPONSE`
+        /// @param asked is found in the text `vVERSION REQUEST => KAFKA'S RESPONSE`
         Group rule(String api, String asked, String field, String expected, String actual) {
             rules.add(
                     new Rule(
@@ -95,7 +95,12 @@ final class IntendedDifferences {
                     && field.matcher(difference.field()).matches()
                     && expected.matcher(difference.expected()).matches()
                     && actual.matcher(difference.actual()).matches()
-                    && asked.matcher(difference.asked() + " => " + difference.expectedResponse())
+                    && asked.matcher(
+                                    "v%s %s => %s"
+                                            .formatted(
+                                                    difference.version(),
+                                                    difference.asked(),
+                                                    difference.expectedResponse()))
                             .find();
         }
     }
@@ -134,6 +139,27 @@ final class IntendedDifferences {
                                             + "|REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID",
                                     "OFFSET_METADATA_TOO_LARGE|UNKNOWN_TOPIC_.*")
                             .rule("OffsetCommit", ERROR, "UNKNOWN_TOPIC_.*", "NOT_COORDINATOR")
+                            .rule(
+                                    "ConsumerGroupHeartbeat",
+                                    ERROR,
+                                    "UNSUPPORTED_ASSIGNOR",
+                                    "GROUP_ID_NOT_FOUND|UNKNOWN_MEMBER_ID|FENCED_MEMBER_EPOCH")
+                            .rule(
+                                    "Fetch",
+                                    "topic=,",
+                                    ERROR,
+                                    "TOPIC_AUTHORIZATION_FAILED",
+                                    "UNKNOWN_TOPIC_OR_PARTITION")
+                            .rule(
+                                    "Produce|TxnOffsetCommit",
+                                    ERROR,
+                                    "UNKNOWN_TOPIC_.*|INVALID_GROUP_ID|UNSUPPORTED_COMPRESSION_TYPE",
+                                    "INVALID_PRODUCER_(EPOCH|ID_MAPPING)")
+                            .rule(
+                                    "Produce",
+                                    ERROR,
+                                    "INVALID_(PRODUCER_EPOCH|PRODUCER_ID_MAPPING|TXN_STATE)|TRANSACTION_ABORTABLE",
+                                    "MESSAGE_TOO_LARGE|INVALID_RECORD")
                             .rule(
                                     "CreatePartitions|CreateTopics|AlterConfigs|IncrementalAlterConfigs",
                                     ERROR,
@@ -298,12 +324,6 @@ final class IntendedDifferences {
                                     "\\(some id\\)|[pqtuv]",
                                     "-1")
                             .rule(
-                                    "AlterClientQuotas",
-                                    "user=cid.*INVALID_REQUEST",
-                                    "entries\\[.*",
-                                    NOTHING + "|" + SOMETHING,
-                                    NOTHING + "|" + SOMETHING)
-                            .rule(
                                     "DescribeUserScramCredentials",
                                     FAILED,
                                     "results\\[(#2)?\\]",
@@ -417,6 +437,13 @@ final class IntendedDifferences {
                             .parting(),
                     because(
                                     "A classic member of a consumer group is told to rejoin only if its partitions change, and its heartbeat computes a pending assignment. In Kafka it rejoins for every group epoch.")
+                            .rule(
+                                    "ConsumerGroupDescribe",
+                                    "member_id=\\(id of [mno]\\)",
+                                    ".*group_state",
+                                    "Reconciling",
+                                    "Stable")
+                            .rule("ListGroups", ".*group_state", "Reconciling", "Stable")
                             .rule("Heartbeat|SyncGroup", ERROR, "REBALANCE_IN_PROGRESS", "NONE")
                             .parting()
                             .rule("Heartbeat", "\\(target assignment\\)", ANY, ANY)
@@ -443,13 +470,20 @@ final class IntendedDifferences {
                                     "A member that subscribes to nothing has no target assignment. Kafka's uniform assignor may give it partitions.")
                             .endsSequence("ConsumerGroupHeartbeat"),
                     because(
-                                    "A heartbeat with the previous member epoch is accepted whatever partitions it reports, and the assignment is sent again, because the member has missed a response.")
+                                    "A heartbeat with the epoch that the member reported before its current one is accepted whatever partitions it reports, and the assignment is sent again, because the member has missed a response.")
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "\\(epoch\\)=previous",
                                     ERROR,
                                     "FENCED_MEMBER_EPOCH",
                                     "NONE")
+                            .parting()
+                            .rule(
+                                    "ConsumerGroupHeartbeat",
+                                    "\\(epoch\\)=superseded",
+                                    ERROR,
+                                    "NONE",
+                                    "FENCED_MEMBER_EPOCH")
                             .parting()
                             .rule(
                                     "ConsumerGroupHeartbeat",
@@ -471,13 +505,79 @@ final class IntendedDifferences {
                                     ".*#2\\]\\.error_code",
                                     "NONE",
                                     "UNKNOWN_MEMBER_ID"),
+                    because(
+                                    "ApiVersions with a node id but no cluster id is served without the check of KIP-1242.")
+                            .rule(
+                                    "ApiVersions",
+                                    "cluster_id=null, node_id=(?!-1\\})",
+                                    ERROR,
+                                    "INVALID_REQUEST",
+                                    "NONE")
+                            .parting(),
+                    because(
+                                    "Request versions that do not define TRANSACTION_ABORTABLE get INVALID_TXN_STATE. Kafka sometimes returns the former to them.")
+                            .rule(
+                                    "Produce",
+                                    "^v([3-9]|10) ",
+                                    ERROR,
+                                    "TRANSACTION_ABORTABLE",
+                                    "INVALID_TXN_STATE")
+                            .rule(
+                                    "TxnOffsetCommit",
+                                    "^v[0-3] ",
+                                    ERROR,
+                                    "TRANSACTION_ABORTABLE",
+                                    "INVALID_TXN_STATE"),
+                    because(
+                                    "A duplicate batch has no log append time in a topic with `CreateTime`. Kafka returns the timestamp of the first copy.")
+                            .rule("Produce", ".*log_append_time_ms", "T\\+\\d+", "-1"),
+                    because(
+                                    "A request must always name the producer's own transactional id. Kafka does not check it once the partition or group is in the transaction.")
+                            .rule(
+                                    "Produce|TxnOffsetCommit",
+                                    "transactional_id=(odd)?,",
+                                    ERROR,
+                                    "NONE",
+                                    "INVALID_PRODUCER_ID_MAPPING")
+                            .parting()
+                            .rule(
+                                    "Produce|TxnOffsetCommit",
+                                    "transactional_id=(odd)?,",
+                                    ERROR,
+                                    "(?!NONE).*",
+                                    "INVALID_PRODUCER_ID_MAPPING")
+                            .rule(
+                                    "Produce",
+                                    "transactional_id=(odd)?,",
+                                    ".*log_start_offset",
+                                    "\\d+",
+                                    "-1"),
+                    because(
+                                    "A quota entity that names a type twice is rejected. Kafka uses the last name.")
+                            .rule(
+                                    "AlterClientQuotas",
+                                    "user=cid",
+                                    "entries\\[.*",
+                                    NOTHING + "|" + SOMETHING,
+                                    NOTHING + "|" + SOMETHING),
+                    because(
+                                    "Epochs continue when an empty group changes its type. Kafka starts them again.")
+                            .rule(
+                                    "ConsumerGroupHeartbeat",
+                                    "member_epoch=0,",
+                                    "member_epoch",
+                                    "2",
+                                    "[3-9]|\\d\\d")
+                            .parting()
+                            .rule("JoinGroup", "generation_id", "1", "[4-9]|\\d\\d")
+                            .parting(),
                     because("A deleted topic is removed from open transactions.")
                             .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
                     because(
                                     "No marker is written to a partition in which the transaction has no records, so later offsets are lower than in Kafka.")
                             .endsSequence("EndTxn|InitProducerId"),
                     because(
-                                    "Where several assignments are equally balanced, the broker's assignor may choose another one.")
+                                    "The broker's assignor may choose another assignment that is at least as balanced as Kafka's.")
                             .endsSequence("ConsumerGroupHeartbeat"),
                     because(
                                     "A static member may join again with its current member id, as it does after it was fenced. Kafka returns UNRELEASED_INSTANCE_ID.")
@@ -558,7 +658,7 @@ final class IntendedDifferences {
                                     NOTHING)
                             .rule(
                                     "DescribeQuorum",
-                                    ".*listeners\\[PLAINTEXT\\]",
+                                    ".*listeners\\[(SASL_)?PLAINTEXT\\]",
                                     NOTHING,
                                     SOMETHING));
 

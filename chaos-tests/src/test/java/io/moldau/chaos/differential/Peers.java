@@ -85,7 +85,9 @@ final class Peers {
             boolean waitsForLeader =
                     sync.memberId().equals(member.id())
                             && sync.generationId() == member.generation()
-                            && member.others().isEmpty();
+                            && member.generation() > 0
+                            && member.others().isEmpty()
+                            && described().groupState().equals("CompletingRebalance");
             return waitsForLeader ? 0 : REFUSAL_MS;
         }
         return described().groupState().equals("PreparingRebalance") ? DOUBT_MS : SOON_MS;

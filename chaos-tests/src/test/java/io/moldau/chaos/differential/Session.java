@@ -112,9 +112,10 @@ final class Session implements AutoCloseable {
                         step.user(),
                         Math.floorMod(
                                 responsible(step.about()) + step.away(), cluster.ports().size()));
-        if (request instanceof ConsumerGroupHeartbeatRequestData heartbeat
-                && memory.consumers().hasPreviousEpoch(step.client(), heartbeat)) {
-            asked.put("(epoch)", "previous");
+        if (request instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
+            memory.consumers()
+                    .nameOfOldEpoch(step.client(), heartbeat)
+                    .ifPresent(name -> asked.put("(epoch)", name));
         }
         transactions.beforeSending(request);
         var answer = answerWithRetries(step, key, request, body);

@@ -62,8 +62,8 @@ record TargetAssignment(
                 : new TargetAssignment(partitions, hasSharedTopic, hasUnsubscribedMember);
     }
 
-    /// Whether both distribute the same partitions equally evenly, but to different members.
-    /// Kafka's choice between them depends on the hash order of random ids.
+    /// Whether `other` distributes the same partitions differently, but at least as evenly. Kafka's
+    /// choice depends on the hash order of random ids.
     ///
     /// Called on Kafka's assignment, which may also include a member that subscribes to nothing.
     boolean isAlternativeTo(TargetAssignment other) {
@@ -74,15 +74,15 @@ record TargetAssignment(
                 && other.hasSharedTopic
                 && !equals(other)
                 && all().equals(other.all())
-                && sizes().equals(other.sizes());
+                && other.imbalance() <= imbalance();
     }
 
     private List<String> all() {
         return partitions.values().stream().flatMap(Set::stream).sorted().toList();
     }
 
-    private List<Integer> sizes() {
-        return partitions.values().stream().map(Set::size).sorted().toList();
+    private int imbalance() {
+        return partitions.values().stream().mapToInt(each -> each.size() * each.size()).sum();
     }
 
     @Override

@@ -47,7 +47,8 @@ public final class ClassicMembers {
         return Errors.NONE;
     }
 
-    Errors check(GenerationMember who) {
+    /// Validates the member id, the instance id and the generation of a request.
+    public Errors check(GenerationMember who) {
         var error = members.refusal(who.memberId(), who.instanceId());
         if (error != Errors.NONE) {
             return error;
