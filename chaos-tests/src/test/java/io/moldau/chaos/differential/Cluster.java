@@ -12,6 +12,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -276,6 +278,19 @@ final class Cluster implements AutoCloseable {
         var answer =
                 (FindCoordinatorResponseData) ask(ApiKeys.FIND_COORDINATOR, question, (short) 2);
         return Math.max(0, answer.nodeId() - 1);
+    }
+
+    ConsumerGroupDescribeResponseData.DescribedGroup describeConsumerGroup(String onWire) {
+        var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(onWire));
+        var response =
+                (ConsumerGroupDescribeResponseData)
+                        askCoordinator(
+                                CoordinatorType.GROUP,
+                                onWire,
+                                ApiKeys.CONSUMER_GROUP_DESCRIBE,
+                                request,
+                                (short) 1);
+        return response.groups().getFirst();
     }
 
     void deleteTopics(List<String> onWire) {

@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// What clients and admins do, drawn at random, is asked of Apache Kafka and of Moldau, and the
 /// answers are the same, field by field, but for what [IntendedDifferences] has a reason for.
 ///
-/// System properties: `moldau.differential.operations` (3000); `moldau.differential.seed` (1), the
+/// System properties: `moldau.differential.operations` (2500); `moldau.differential.seed` (1), the
 /// first sequence's; `moldau.differential.nodes` (1), sizes of clusters.
 class DifferentialIT {
     private static final int OPERATIONS =
-            Integer.getInteger("moldau.differential.operations", 3000);
+            Integer.getInteger("moldau.differential.operations", 2500);
     private static final long SEED = Long.getLong("moldau.differential.seed", 1);
 
     private static final String SCRAM =

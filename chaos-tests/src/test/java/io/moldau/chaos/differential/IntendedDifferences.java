@@ -561,16 +561,24 @@ final class IntendedDifferences {
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
                     because(
-                                    "Epochs continue when an empty group changes its type. Kafka starts them again.")
+                                    "The epoch is higher after a consumer group has become a classic group. Kafka starts again in an empty group, and does not count the last consumer's departure.")
+                            .rule(
+                                    "JoinGroup",
+                                    "\\(consumer group\\)=(Former|Empty)",
+                                    "generation_id",
+                                    "\\d+",
+                                    "\\d+")
+                            .parting()
                             .rule(
                                     "ConsumerGroupHeartbeat",
-                                    "member_epoch=0,",
+                                    "\\(consumer group\\)=Former",
                                     "member_epoch",
-                                    "2",
-                                    "[3-9]|\\d\\d")
-                            .parting()
-                            .rule("JoinGroup", "generation_id", "1", "[4-9]|\\d\\d")
+                                    "\\d+",
+                                    "\\d+")
                             .parting(),
+                    because(
+                                    "A rejected JoinGroup leaves an empty consumer group as it is. Kafka deletes the group.")
+                            .endsSequence("JoinGroup"),
                     because("A deleted topic is removed from open transactions.")
                             .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
                     because(

@@ -117,6 +117,8 @@ final class Session implements AutoCloseable {
                     .nameOfOldEpoch(step.client(), heartbeat)
                     .ifPresent(name -> asked.put("(epoch)", name));
         }
+        var groupState = stateBeforeJoin(step, request);
+        groupState.ifPresent(state -> asked.put("(consumer group)", state));
         transactions.beforeSending(request);
         var answer = answerWithRetries(step, key, request, body);
         boolean isDone = answer.containsValue(Errors.NONE.name());
@@ -131,6 +133,12 @@ final class Session implements AutoCloseable {
             connections.disconnect(key);
         }
         var divergence = transactions.divergenceAfter(request, isDone);
+        if (step.key() == ApiKeys.JOIN_GROUP
+                && groupState.equals(Optional.of("Empty"))
+                && !isDone
+                && !answer.containsValue(Errors.MEMBER_ID_REQUIRED.name())) {
+            divergence = Optional.of("rejected JoinGroup for an empty consumer group");
+        }
         settle(step, request, isDone);
         return new Exchange(step, asked, answer, targets(step), divergence);
     }
@@ -184,6 +192,22 @@ final class Session implements AutoCloseable {
                 && targets(step).partitions().isEmpty()
                 && System.nanoTime() - deadlineNs < 0);
         return answer;
+    }
+
+    /// The state of the group that a request joins, if it has been a consumer group; `Former` if it
+    /// is not one any more.
+    private Optional<String> stateBeforeJoin(Step step, ApiMessage request) {
+        boolean joins =
+                request instanceof JoinGroupRequestData
+                        || (request instanceof ConsumerGroupHeartbeatRequestData heartbeat
+                                && heartbeat.memberEpoch() == 0);
+        if (joins
+                && step.about() instanceof About.Group(var group)
+                && memory.consumers().hasHadMembers(group)) {
+            var state = cluster.describeConsumerGroup(names.onWire(group)).groupState();
+            return Optional.of(state.isEmpty() ? "Former" : state);
+        }
+        return Optional.empty();
     }
 
     private TargetAssignment targets(Step step) {

@@ -6,10 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
-import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// The partitions that the assignor chose for each member of a consumer group.
 ///
@@ -24,20 +20,11 @@ record TargetAssignment(
 
     /// Describes the group as a super user.
     static TargetAssignment of(Cluster cluster, Names names, String group) {
-        var onWire = names.onWire(group);
-        var response =
-                (ConsumerGroupDescribeResponseData)
-                        cluster.askCoordinator(
-                                CoordinatorType.GROUP,
-                                onWire,
-                                ApiKeys.CONSUMER_GROUP_DESCRIBE,
-                                new ConsumerGroupDescribeRequestData().setGroupIds(List.of(onWire)),
-                                (short) 1);
         var partitions = new TreeMap<String, Set<String>>();
         var subscribed = new HashSet<String>();
         boolean hasSharedTopic = false;
         boolean hasUnsubscribedMember = false;
-        for (var member : response.groups().getFirst().members()) {
+        for (var member : cluster.describeConsumerGroup(names.onWire(group)).members()) {
             for (var topic : member.subscribedTopicNames()) {
                 hasSharedTopic |= !subscribed.add(topic);
             }
