@@ -282,9 +282,12 @@ class ConsumerGroupClientsTest {
                                                             List.of(
                                                                     new OffsetCommitRequestData
                                                                             .OffsetCommitRequestPartition()))));
+            var producer = root.fenceProducers(List.of("versions"));
             var transactional =
                     new TxnOffsetCommitRequestData()
                             .setTransactionalId("versions")
+                            .setProducerId(producer.producerId("versions").get())
+                            .setProducerEpoch(producer.epochId("versions").get())
                             .setGroupId("versions")
                             .setMemberId(id)
                             .setGenerationIdOrMemberEpoch(99)
