@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.Sources;
 import io.moldau.broker.security.TestAuthority;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -90,7 +91,8 @@ class CollectorTest {
                                 "tenant=metrics",
                                 "METRICS_COMPRESSION",
                                 "none"));
-        var server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        var server =
+                HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(
                 new HttpsConfigurator(
                         OtlpSettings.of(config(variables)).sslContext().orElseThrow()) {
