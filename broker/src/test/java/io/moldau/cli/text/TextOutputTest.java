@@ -30,7 +30,7 @@ class TextOutputTest {
     void everyWayToPrintIsFiltered() {
         var writer = new PrintWriter(out, true, StandardCharsets.UTF_8);
 
-        out.print(new StringBuilder("\u001b"));
+        out.print((Object) "\u001b");
         out.append('\r').append("\u009b").printf(Locale.ROOT, "%s", "\b");
         out.write(7);
         writer.println("\u001b\té");
