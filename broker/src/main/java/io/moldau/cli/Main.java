@@ -92,7 +92,7 @@ public final class Main implements Callable<Integer>, InSession {
             case "top" -> new TopCommand();
             case "users" -> new UsersCommand();
             case "acls" -> new AclsCommand();
-            case "check" -> new CheckCommand();
+            case "check" -> new ConfigCheckCommand();
             case "strays" -> new StraysCommand();
             case "generate" -> new GenerateCommand();
             default -> throw new IllegalArgumentException("no command " + name);

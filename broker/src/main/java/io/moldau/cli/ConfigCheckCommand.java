@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
             "Shows what start would do with the same options, without starting or writing anything:",
             "the effect of each setting, the cluster that the node joins, and access to each port."
         })
-final class CheckCommand extends MoldauCommand {
+final class ConfigCheckCommand extends MoldauCommand {
     @Mixin private SettingsOptions settings;
 
     @Option(
@@ -64,12 +64,14 @@ final class CheckCommand extends MoldauCommand {
         report.settings()
                 .forEach(line -> lines.row(line.name(), line.effect().status(), detail(line)));
         if (!lines.isEmpty()) {
-            out.println(lines.asText(session()::bold));
+            out.print(lines.asText(session()::bold));
+            out.println();
         }
         if (!report.ports().isEmpty()) {
-            out.println(ports(report.ports()).asText(session()::bold));
+            out.print(ports(report.ports()).asText(session()::bold));
+            out.println();
         }
-        report.cluster().forEach(sentence -> out.println(Table.printable(sentence)));
+        report.cluster().forEach(out::println);
     }
 
     private static String detail(SettingLine line) {

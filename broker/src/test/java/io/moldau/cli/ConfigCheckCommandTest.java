@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class CheckCommandTest {
+class ConfigCheckCommandTest {
     private static final String KRAFT_WITH_SASL =
             """
             node.id=1
