@@ -285,7 +285,12 @@ final class Nemesis {
             case DISK_LOSS -> node.loseDisk();
             default -> node.losePower();
         }
-        restartIn(node, luck.chance(0.3) ? 1 : luck.between(10, 800));
+        if (cluster.mix().everyMs().containsKey(Fault.CRASH_LOOP) && luck.chance(0.5)) {
+            // The node may crash again before it has reported the loss.
+            crashAgain(node, luck, 2);
+        } else {
+            restartIn(node, luck.chance(0.3) ? 1 : luck.between(10, 800));
+        }
     }
 
     private boolean mayLose(int id) {
