@@ -1,14 +1,12 @@
 package io.moldau.broker.internode;
 
+import io.moldau.env.DurableFiles;
 import io.moldau.quorum.bootstrap.StoredMembership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -84,21 +82,13 @@ public enum PeerHistory {
         try {
             if (wanted.isEmpty()) {
                 Files.delete(file);
+                DurableFiles.sync(quorumDirectory);
             } else {
-                var temporary = Files.writeString(quorumDirectory.resolve(FILE + ".tmp"), text());
-                sync(temporary);
-                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.write(file, text());
             }
-            sync(quorumDirectory);
         } catch (IOException failed) {
             throw new UncheckedIOException(
                     "%s cannot be written (%s): check the disk".formatted(file, failed), failed);
-        }
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (var channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }
