@@ -10,11 +10,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// `moldau chaos`: proofs, for those who want to see them.
+/// `moldau chaos`: the parent command of the simulator, the fault injection harness, the history
+/// checker and the fuzzer.
 @Command(
         name = "chaos",
         mixinStandardHelpOptions = true,
-        description = "Looks for lost records under faults.",
+        description = "Tests for data loss under injected faults.",
         subcommands = {SimCommand.class, RunCommand.class, CheckCommand.class, FuzzCommand.class})
 public final class ChaosCommand implements ExtraCommand, Callable<Integer> {
     @Spec private CommandSpec spec;

@@ -1,7 +1,5 @@
-/// `moldau chaos`: the command that the proofs hang on.
-///
-/// What lives here: the command itself. What it may touch: the rooms below, for their commands. Who
-/// calls it: the command line, which finds it as a service.
+/// The `moldau chaos` command. The CLI discovers it as a service; its subcommands are implemented
+/// in the subpackages.
 @NullMarked
 package io.moldau.chaos;
 

@@ -2,55 +2,55 @@ package io.moldau.chaos.check;
 
 import java.util.List;
 
-/// One broken promise.
+/// A violation of one of the broker's guarantees.
 ///
-/// @param index of the operation that shows it, as the history numbers them; -1 when it is about
-///   what is not there
-/// @param detail who, where and which offsets, for a person to begin from
-/// @param excerpt the history's lines that tell of it
+/// @param index the history index of the operation that shows it, or -1 if the anomaly is a missing
+///     record or has no single operation
+/// @param detail a description with the processes, keys and offsets involved
+/// @param excerpt the relevant lines of the history
 public record Anomaly(Kind kind, long index, String detail, List<String> excerpt) {
     public Anomaly {
         excerpt = List.copyOf(excerpt);
     }
 
-    /// One of which there is nothing to quote.
+    /// Creates an anomaly without an excerpt.
     public Anomaly(Kind kind, String detail) {
         this(kind, -1, detail, List.of());
     }
 
     public enum Kind {
-        /// Acknowledged, and not there.
+        /// An acknowledged record is missing from the log.
         LOST_WRITE("lost-write"),
-        /// There more than once.
+        /// A record is in the log more than once.
         DUPLICATE("duplicate"),
-        /// There although nobody sent it, or although the broker had refused it.
+        /// A record is in the log although no producer sent it, or although the broker rejected it.
         UNEXPECTED_WRITE("unexpected-write"),
-        /// Read although its send, or its transaction, certainly failed.
+        /// A record was read although its send or its transaction definitely failed.
         ABORTED_READ("aborted-read"),
-        /// A transaction read what it had sent itself and not committed yet.
+        /// A transaction read one of its own uncommitted records.
         PRECOMMITTED_READ("precommitted-read"),
-        /// Some of a transaction is there, and some is not.
+        /// Only some of the records of a transaction are visible.
         TORN_TRANSACTION("torn-transaction"),
-        /// Transactions that read from each other in a circle.
+        /// Transactions form a cycle in which each one read the records of another.
         CIRCULAR_READ("G1c"),
-        /// At another offset than the acknowledgement said, or two records at one offset.
+        /// A record is not at its acknowledged offset, or two records have the same offset.
         INCONSISTENT_OFFSETS("inconsistent-offsets"),
-        /// One producer's records, not in the order it sent them.
+        /// The records of one producer are not in the order in which it sent them.
         NONMONOTONIC_SEND("nonmonotonic-send"),
-        /// An offset was read after a higher one.
+        /// A consumer read an offset after a higher one.
         NONMONOTONIC_POLL("nonmonotonic-poll"),
-        /// An offset was left out.
+        /// A consumer skipped a record.
         POLL_SKIP("poll-skip"),
-        /// A record reached nobody.
+        /// No consumer received a record.
         UNSEEN("unseen"),
-        /// A member got a record of a partition that it does not have.
+        /// A group member received a record of a partition that is not assigned to it.
         UNOWNED_POLL("unowned-poll"),
-        /// A group's position is lower than one it had been promised.
+        /// A group resumed below an offset whose commit was acknowledged.
         COMMIT_WENT_BACK("commit-went-back"),
-        /// What was answered about topics fits no order in which it could have been done.
+        /// No sequential order of the operations on a topic explains their responses.
         NOT_LINEARIZABLE("not-linearizable"),
-        /// The history itself is not one: a process that goes on after it was given up, an end
-        /// without a beginning.
+        /// The history is invalid: for example, a process continues after an operation with an
+        /// unknown outcome, or a completion has no invocation.
         MALFORMED_HISTORY("malformed-history");
 
         private final String label;

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.stream.IntStream;
 
-/// How long partitions took no record, and how long it took after each fault until all did again.
+/// Measures how long partitions acknowledged no records, and how long it took after each fault
+/// until all partitions acknowledged records again.
 final class Availability {
-    /// Shorter ones are everyday: a batch that waits, a leader that moves in order.
+    /// Shorter intervals occur in normal operation, for example from batching or a controlled
+    /// leader change.
     static final long WAIT_MIN_NANOS = 500_000_000L;
 
     private static final int WAITS_KEPT = 200;
@@ -34,7 +36,7 @@ final class Availability {
     private final List<Recovery> recoveries = new ArrayList<>();
     private int nextFault;
 
-    /// @param faults in any order; a recovery names them by their place here
+    /// @param faults in any order; a [Recovery] refers to a fault by its index in this list
     Availability(KeyTable keys, List<FaultSpan> faults) {
         this.keys = keys;
         this.faults = faults;
@@ -46,11 +48,12 @@ final class Availability {
                         .toArray();
     }
 
-    /// A fault after which some keys have not acknowledged anything that was sent since.
+    /// A fault after which some keys have not yet acknowledged a record that was sent after its
+    /// start.
     private record Open(int fault, BitSet missing) {}
 
-    /// Since when a key owes an acknowledgement. One that is sent nothing owes nothing; one whose
-    /// sends were given up goes on owing.
+    /// Tracks since when a key has had an outstanding acknowledgement. A key that receives no sends
+    /// counts as available. A key whose sends failed or timed out remains unavailable.
     private static final class KeyWait {
         private long sinceNanos = NOT_WAITING;
         private long latestNanos;
@@ -70,7 +73,7 @@ final class Availability {
                 });
     }
 
-    /// Given up, or refused.
+    /// Records a send that failed or has an unknown outcome.
     void onUnanswered(Operation began, long timeNanos) {
         placesOf(began).stream()
                 .forEach(place -> {
@@ -97,7 +100,7 @@ final class Availability {
     private boolean isOver(Open fault, Operation began, BitSet acknowledged, long timeNanos) {
         long faultNanos = faults.get(fault.fault()).beganNanos();
         if (began.timeNanos() < faultNanos) {
-            return false; // It was on its way already.
+            return false; // The send was in flight before the fault.
         }
         fault.missing().andNot(acknowledged);
         if (fault.missing().isEmpty()) {
@@ -107,7 +110,8 @@ final class Availability {
         return false;
     }
 
-    /// Every key that was in use when a fault began has to come back.
+    /// Starts tracking the faults that began up to `timeNanos`. Every key that was in use when a
+    /// fault began must recover.
     private void openFaults(long timeNanos) {
         while (nextFault < byBeginning.length
                 && faults.get(byBeginning[nextFault]).beganNanos() <= timeNanos) {
@@ -132,7 +136,7 @@ final class Availability {
         return waiting.get(place);
     }
 
-    /// The keys that an operation sends to.
+    /// Returns the indexes of the keys that an operation sends to.
     private BitSet placesOf(Operation op) {
         var places = new BitSet();
         for (var mop : op.mops()) {
@@ -140,14 +144,14 @@ final class Availability {
                 case Send(var key, _) -> places.set(keys.place(key));
                 case Sent(var key, _, _) -> places.set(keys.place(key));
                 case Poll(), Polled(_) -> {
-                    // It sends nothing.
                 }
             }
         }
         return places;
     }
 
-    /// Closes what is still open. Called once, at the end.
+    /// Closes the intervals and recoveries that are still open. Must be called once, after the last
+    /// operation.
     void end() {
         for (int place = 0; place < waiting.size(); place++) {
             keep(place, waiting.get(place).sinceNanos, waiting.get(place).latestNanos);
@@ -158,12 +162,12 @@ final class Availability {
         }
     }
 
-    /// Longest first.
+    /// Returns the unavailable intervals, longest first.
     List<Wait> waits() {
         return longest.stream().sorted(Comparator.comparingLong(Wait::nanos).reversed()).toList();
     }
 
-    /// In the order of the faults.
+    /// Returns the recoveries in the order of the faults.
     List<Recovery> recoveries() {
         return recoveries.stream().sorted(Comparator.comparingInt(Recovery::fault)).toList();
     }

@@ -10,13 +10,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `moldau chaos check`: judges a history that somebody wrote down, this project or another.
+/// `moldau chaos check`: checks a history that was recorded by `moldau chaos run` or by another
+/// tool.
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
         description = {
-            "Judges a history of producers and consumers: one EDN map a line, as Jepsen's Kafka workload writes it.",
-            "Ends with 0 when nothing is wrong, with 1 when something is, with 2 when it cannot be read."
+            "Checks a history of producer and consumer operations: one EDN map per line, in the format of Jepsen's Kafka workload.",
+            "Exits with 0 if there are no anomalies, 1 if there are, and 2 if the history cannot be read."
         })
 public final class CheckCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -24,13 +25,13 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "HISTORY.edn", description = "What producers and consumers saw.")
+    @Parameters(paramLabel = "HISTORY.edn", description = "The history of the producers and consumers.")
     private Path history;
 
     @Option(
             names = "--metadata",
             paramLabel = "FILE",
-            description = "What admins were told about topics, from the same run.")
+            description = "The history of topic admin operations from the same run.")
     private Path metadata;
 
     @Override

@@ -7,10 +7,10 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 
-/// The strongly connected parts of a graph that have more than one node, in linear time and without
-/// recursion.
+/// Finds the strongly connected components of a graph that have more than one node, in linear time
+/// and without recursion.
 ///
-/// Source: Tarjan, "Depth-first search and linear graph algorithms" (1972).
+/// See Tarjan, "Depth-first search and linear graph algorithms" (1972).
 final class Circles {
     private static final int UNSEEN = -1;
 
@@ -24,7 +24,7 @@ final class Circles {
     private final List<List<Integer>> circles = new ArrayList<>();
     private int seen;
 
-    /// @param edges for each node, those it leads to
+    /// @param edges the successors of each node
     Circles(List<List<Integer>> edges) {
         this.edges = edges;
         order = new int[edges.size()];
@@ -34,7 +34,7 @@ final class Circles {
         onStack = new boolean[edges.size()];
     }
 
-    /// Each circle's nodes, the smaller first.
+    /// Returns the nodes of each component in ascending order.
     List<List<Integer>> find() {
         for (int node = 0; node < edges.size(); node++) {
             if (order[node] == UNSEEN) {

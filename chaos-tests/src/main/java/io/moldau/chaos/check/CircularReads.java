@@ -12,32 +12,34 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Transactions that read from each other in a circle (G1c): each of them committed before the
-/// other.
+/// Detects cycles of transactions that read each other's records (G1c). In such a cycle, each
+/// transaction must have committed before the other.
 ///
-/// Only reads count. Two transactions may send to the same partitions in opposite orders, since
-/// Kafka gives offsets when records are sent and not when they are committed.
+/// Only write-read dependencies count. Two transactions may send to the same partitions in opposite
+/// orders, because Kafka assigns offsets when records are appended, not when they are committed.
 final class CircularReads {
-    /// Stands for the node of a transaction that has not ended, or not committed.
+    /// The placeholder graph node of a transaction that is still open or did not commit.
     private static final long NOT_COMMITTED = -2;
 
     private final Findings findings;
 
-    /// The operations' places in the history, by node.
+    /// The history index of the transaction of each graph node.
     private final LongList indexes = new LongList();
 
-    /// For each key, the node that sent a value; of values that transactions sent, and no others.
+    /// For each key, maps a value to the graph node that sent it. Contains only values that were
+    /// sent in transactions.
     private final Map<Long, PagedLongs> writers = new HashMap<>();
 
-    /// Node, key and value of each read of those.
+    /// One (node, key, value) triple for each read of a value in [#writers].
     private final LongList reads = new LongList();
 
     CircularReads(Findings findings) {
         this.findings = findings;
     }
 
-    /// What it sends may be read before its end is known. Most of what is read no transaction sent,
-    /// and need not be remembered.
+    /// Registers the values of a transaction at its invocation, because they may be read before its
+    /// completion appears in the history. Reads of all other values, which are the majority, then
+    /// need not be stored.
     void onBegun(Operation op) {
         for (var mop : op.mops()) {
             if (mop instanceof Send(var key, var value)) {
@@ -46,7 +48,8 @@ final class CircularReads {
         }
     }
 
-    /// A committed transaction. One that only sends or only reads is in no circle.
+    /// Adds a committed transaction to the graph. A transaction that only sends or only polls
+    /// cannot be part of a cycle.
     void onCommitted(Operation op) {
         boolean sends = false;
         boolean polls = false;
@@ -68,7 +71,7 @@ final class CircularReads {
                                 batch.records()
                                         .forEach(found -> read(node, batch.key(), found.value())));
                 case Poll() -> {
-                    // It got nothing.
+                    // The poll has no result.
                 }
             }
         }
@@ -103,12 +106,12 @@ final class CircularReads {
                     Kind.CIRCULAR_READ,
                     names.getLast(),
                     needles,
-                    "transactions %s read from each other",
+                    "transactions %s read each other's records",
                     names);
         }
     }
 
-    /// For each node, those that read what it sent.
+    /// Returns, for each node, the nodes that read its records.
     private List<List<Integer>> edges() {
         var edges = new ArrayList<List<Integer>>();
         for (int i = 0; i < indexes.size(); i++) {

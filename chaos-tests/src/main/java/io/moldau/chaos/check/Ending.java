@@ -4,7 +4,8 @@ import io.moldau.chaos.check.Anomaly.Kind;
 import io.moldau.chaos.check.Finding.Needle;
 import java.util.List;
 
-/// What can be judged only when the history is whole: what nobody ever got.
+/// Detects acknowledged records that no consumer received, and records that a consumer skipped.
+/// These checks need the complete history.
 final class Ending {
     private final Findings findings;
     private final KeyTable keys;
@@ -23,8 +24,8 @@ final class Ending {
         }
     }
 
-    /// Acknowledged and never read: lost when somebody read beyond it, unseen when nobody got so
-    /// far.
+    /// Checks for a record that was acknowledged but never read. It is lost if a consumer read a
+    /// higher offset, and unseen otherwise.
     private void onValue(KeyRecords records, long value, int marks) {
         boolean missing = (marks & KeyRecords.ACKNOWLEDGED) != 0 && (marks & KeyRecords.READ) == 0;
         if (!missing) {
@@ -44,7 +45,7 @@ final class Ending {
                 List.of(
                         Needle.ofValue(records.key(), value),
                         Needle.ofOffset(records.key(), offset)),
-                "value %s of key %s was acknowledged%s; nobody got it, the highest offset read is %s",
+                "value %s of key %s was acknowledged%s but never read; the highest offset read is %s",
                 value,
                 records.key(),
                 offset == KeyRecords.ABSENT ? "" : " at offset " + offset,
@@ -57,7 +58,7 @@ final class Ending {
             skipped++;
         }
         if (skipped == to) {
-            return; // Nothing was there: a mark of a transaction, or what one took back.
+            return; // The gap holds only transaction markers or aborted records.
         }
         findings.add(
                 Kind.POLL_SKIP,
@@ -66,7 +67,7 @@ final class Ending {
                         Needle.ofOffset(process, records.key(), from),
                         Needle.ofOffset(process, records.key(), to),
                         Needle.ofOffset(records.key(), skipped)),
-                "process %s got offset %s of key %s after offset %s; value %s is at offset %s",
+                "process %s read offset %s of key %s after offset %s and skipped value %s at offset %s",
                 process,
                 to,
                 records.key(),
@@ -75,7 +76,7 @@ final class Ending {
                 skipped);
     }
 
-    /// Acknowledged, and got by nobody.
+    /// Returns the number of acknowledged records that no consumer received.
     long unseen() {
         return unseen;
     }

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Looks up the lines of what was found, in a second walk through the history: the first one keeps
-/// no lines. A line is cut to the records that matter.
+/// Collects the history lines of each finding in a second pass, because the first pass retains no
+/// lines. Each line is reduced to the relevant records.
 final class Excerpts {
     private static final int LINES_MAX = 12;
     private static final int LINE_CHARS_MAX = 400;
@@ -27,7 +27,8 @@ final class Excerpts {
     private final List<List<String>> lines = new ArrayList<>();
     private final long[] lastIndexes;
 
-    /// Which findings ask for a record of this key, and which for a line of this index.
+    /// The findings that select records of a key, and the findings that select the line with an
+    /// index.
     private final Map<Long, List<Integer>> byKey = new HashMap<>();
 
     private final Map<Long, List<Integer>> byIndex = new HashMap<>();
@@ -76,7 +77,7 @@ final class Excerpts {
         if (text.length() > LINE_CHARS_MAX) {
             text = text.substring(0, LINE_CHARS_MAX) + " …";
         } else if (records(shown) < records(op)) {
-            text += " ; of " + records(op) + " records";
+            text += " ; excerpt of " + records(op) + " records";
         }
         if (excerpt.size() < LINES_MAX && !excerpt.contains(text)) {
             excerpt.add(text);
@@ -98,7 +99,7 @@ final class Excerpts {
                     }
                 }
                 case Poll() -> {
-                    // Nothing of interest.
+                    // A poll without a result has no records.
                 }
             }
         }
@@ -130,7 +131,7 @@ final class Excerpts {
                     }
                 }
                 case Poll() -> {
-                    // No record.
+                    // A poll without a result has no records.
                 }
             }
         }
@@ -182,7 +183,8 @@ final class Excerpts {
         return records;
     }
 
-    /// What was found, with its lines; what is not there is placed where it was last spoken of.
+    /// Returns the findings with their excerpts. A finding without an index, such as a missing
+    /// record, gets the index of the last operation that matched it.
     List<Anomaly> anomalies() {
         var anomalies = new ArrayList<Anomaly>();
         for (int i = 0; i < findings.size(); i++) {

@@ -3,10 +3,11 @@ package io.moldau.chaos.check;
 import io.moldau.chaos.check.Anomaly.Kind;
 import java.util.List;
 
-/// An anomaly before its lines were looked up.
+/// An anomaly whose excerpt has not been collected yet.
 ///
-/// @param index of the operation that shows it; -1 when it is about what is not there
-/// @param needles what its lines have in common
+/// @param index the history index of the operation that shows it, or -1 if the anomaly is a missing
+///     record
+/// @param needles the filters that select the lines of its excerpt
 record Finding(Kind kind, long index, String detail, List<Needle> needles) {
     static final int ANY_PROCESS = -1;
     static final long ANY = Long.MIN_VALUE;
@@ -15,13 +16,13 @@ record Finding(Kind kind, long index, String detail, List<Needle> needles) {
         needles = List.copyOf(needles);
     }
 
-    /// Picks lines: the one of this index, or those with a record of this key that has this value
-    /// or this offset.
+    /// Selects history lines: either the line with an index, or the lines with a record of a key
+    /// that has a given value or offset.
     ///
-    /// @param index [#ANY] when it goes by the record
-    /// @param process [#ANY_PROCESS] when it does not matter
-    /// @param value [#ANY] when it goes by the offset
-    /// @param offset [#ANY] when it goes by the value
+    /// @param index [#ANY] to select by record
+    /// @param process [#ANY_PROCESS] to match every process
+    /// @param value [#ANY] to select by offset
+    /// @param offset [#ANY] to select by value
     record Needle(long index, int process, long key, long value, long offset) {
         static Needle ofIndex(long index) {
             return new Needle(index, ANY_PROCESS, ANY, ANY, ANY);

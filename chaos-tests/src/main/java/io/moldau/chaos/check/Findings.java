@@ -10,15 +10,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What was found: all of it is counted, the first of each kind are kept.
+/// Counts all findings and retains the first few of each kind.
 final class Findings {
-    /// One broken promise often shows in thousands of records. Nobody reads more than these.
+    /// One violation often affects thousands of records, and a few examples are enough to diagnose
+    /// it.
     static final int KEPT_OF_A_KIND = 10;
 
     private final List<Finding> kept = new ArrayList<>();
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
 
-    /// Whether one more of this kind would be kept; where it would not, [#count(Kind)] is cheaper.
+    /// Returns true if another finding of this kind would be retained. If not, [#count(Kind)] is
+    /// cheaper than adding it.
     boolean keeps(Kind kind) {
         return counts.getOrDefault(kind, 0L) < KEPT_OF_A_KIND;
     }
@@ -41,7 +43,7 @@ final class Findings {
         return List.copyOf(kept);
     }
 
-    /// How many of each kind, by its label.
+    /// Returns the number of findings by the label of their kind.
     Map<String, Long> counts() {
         var byLabel = new TreeMap<String, Long>();
         counts.forEach((kind, count) -> byLabel.put(kind.label(), count));

@@ -10,10 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What groups were promised: a member that is given a partition goes on at the last acknowledged
-/// position or later, and no position passes over what no member got.
+/// Checks two guarantees of consumer groups. A member that is assigned a partition resumes at or
+/// after the last acknowledged commit, and a committed offset never skips a record that no member
+/// received.
 ///
-/// Works on what members noted of themselves; a history without `:group` has nothing to judge here.
+/// The checks use the annotations that members add to their operations. They do nothing for a
+/// history without `:group`.
 final class GroupReads {
     private static final long NO_FLOOR = -1;
 
@@ -21,7 +23,8 @@ final class GroupReads {
     private final KeyTable keys;
     private final Map<GroupKey, Position> positions = new HashMap<>();
 
-    /// For each process, the position below which its next record of a key must not be.
+    /// For each process and key, the index of the commit in [Position] below whose offset the next
+    /// record must not be.
     private final Map<Integer, LongMap> floors = new HashMap<>();
 
     GroupReads(Findings findings, KeyTable keys) {
@@ -31,8 +34,9 @@ final class GroupReads {
 
     private record GroupKey(String group, long key) {}
 
-    /// What was committed, each with its time and line, and what members got. Commits that are not
-    /// above all before them are not kept: no promise was added.
+    /// The commits of one group and key, each with its time and history index, and the offsets that
+    /// members received. A commit that does not exceed all earlier ones adds no guarantee and is
+    /// not stored.
     private static final class Position {
         private final LongList timesNanos = new LongList();
         private final LongList offsets = new LongList();
@@ -47,7 +51,8 @@ final class GroupReads {
             }
         }
 
-        /// The last commit that was answered before `timeNanos`; -1 when there was none.
+        /// Returns the index of the last commit that was acknowledged before `timeNanos`, or -1 if
+        /// there is none.
         private int lastBefore(long timeNanos) {
             int low = 0;
             int high = timesNanos.size();
@@ -117,8 +122,7 @@ final class GroupReads {
                     List.of(
                             Needle.ofIndex(position.indexes.get((int) last)),
                             Needle.ofOffset(op.process(), batch.key(), first)),
-                    "group %s had committed offset %s of key %s; process %s was given the partition later and got"
-                            + " offset %s",
+                    "group %s committed offset %s of key %s, but process %s was assigned the partition later and read offset %s",
                     op.notes().group(),
                     committed,
                     batch.key(),
@@ -131,7 +135,7 @@ final class GroupReads {
         floors.remove(process);
     }
 
-    /// What each group passed over, once the history is whole.
+    /// Checks whether a group skipped records. Must be called after the last operation.
     void judgeEnding() {
         positions.forEach((groupKey, position) -> {
             int last = position.offsets.size() - 1;
@@ -153,7 +157,7 @@ final class GroupReads {
                         List.of(
                                 Needle.ofOffset(groupKey.key(), offset),
                                 Needle.ofIndex(position.indexes.get(last))),
-                        "group %s committed offset %s of key %s, and no member got offset %s",
+                        "group %s committed offset %s of key %s, but no member read offset %s",
                         groupKey.group(),
                         committed,
                         groupKey.key(),

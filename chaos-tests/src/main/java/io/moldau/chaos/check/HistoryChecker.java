@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Judges what producers and consumers saw, operation by operation, in about linear time: what it
-/// keeps is about 17 bytes for each record and nothing for each operation that has ended.
+/// Checks the history of producers and consumers one operation at a time, in roughly linear time.
+/// It retains about 17 bytes per record and nothing for a completed operation.
 ///
-/// One instance judges one history, given in its order.
+/// An instance checks one history, whose operations must be passed in order.
 final class HistoryChecker {
     private final Findings findings = new Findings();
     private final KeyTable keys = new KeyTable();
@@ -30,7 +30,7 @@ final class HistoryChecker {
 
     void on(Operation op) {
         if (!op.isClient()) {
-            return; // Faults are told of, not judged.
+            return; // Faults are recorded for information only.
         }
         var began = outcomes.follow(op);
         if (began == null) {
@@ -44,7 +44,7 @@ final class HistoryChecker {
         }
     }
 
-    /// An end that does not repeat what was asked for means all of it.
+    /// A completion without a value applies to the whole value of its invocation.
     private static Operation withValue(Operation op, Operation began) {
         if (!(op.value() instanceof Value.None)) {
             return op;
@@ -83,7 +83,7 @@ final class HistoryChecker {
                 groups.forget(op.process());
             }
             default -> {
-                // Of what others add, nothing is known that could be judged.
+                // Other tools may record operations whose semantics are unknown.
             }
         }
     }
@@ -92,7 +92,7 @@ final class HistoryChecker {
         availability.onUnanswered(began, op.timeNanos());
         writes.onFailed(op);
         if (!op.f().equals("send")) {
-            reads.forget(op.process()); // What a failed poll passed over comes again.
+            reads.forget(op.process()); // The records of a failed poll are read again.
         }
     }
 
@@ -108,7 +108,7 @@ final class HistoryChecker {
         groups.forget(op.process());
     }
 
-    /// Judges what only the whole history shows. Called once.
+    /// Runs the checks that need the complete history. Must be called once.
     void end() {
         ending.judge();
         groups.judgeEnding();
@@ -122,9 +122,9 @@ final class HistoryChecker {
         return findings;
     }
 
-    /// @param anomalies with what was found elsewhere too
-    /// @param counts the same
-    /// @param moreOperations those of other histories
+    /// @param anomalies all anomalies, including those of other checkers
+    /// @param counts the anomaly counts, including those of other checkers
+    /// @param moreOperations the operation counts of other histories
     Judgement judgement(
             List<Anomaly> anomalies,
             Map<String, Long> counts,

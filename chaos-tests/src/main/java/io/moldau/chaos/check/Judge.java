@@ -9,23 +9,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Judges histories, our own and others'. A history is read twice when there is something to quote,
-/// else once.
+/// Checks history files from this project or from other tools. A file is read once, and a second
+/// time if there are anomalies that need excerpts.
 public final class Judge {
     private Judge() {}
 
-    /// A history of producers and consumers, without faults to recover from.
+    /// Checks a history of producers and consumers without measuring recovery from faults.
     ///
-    /// @throws IllegalArgumentException a line is no operation; the message says which, and why
+    /// @throws IllegalArgumentException if a line is not a valid operation; the message has the
+    ///     line number and the reason
     public static Judgement judge(Path history) {
         var checker = checked(history, List.of());
         return checker.judgement(quoted(history, checker), checker.findings().counts(), Map.of());
     }
 
-    /// All that a run's clients saw.
+    /// Checks both histories of a run.
     ///
-    /// @param metadataHistory of the admins, see [MetadataChecker]
-    /// @throws IllegalArgumentException a line is no operation; the message says which, and why
+    /// @param metadataHistory the history of the admin clients; see [MetadataChecker]
+    /// @throws IllegalArgumentException if a line is not a valid operation; the message has the
+    ///     line number and the reason
     public static Judgement judge(Path history, Path metadataHistory, List<FaultSpan> faults) {
         var checker = checked(history, faults);
         var metadata = new MetadataChecker();

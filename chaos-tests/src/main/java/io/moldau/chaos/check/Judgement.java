@@ -5,16 +5,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a history shows.
+/// The result of checking a history.
 ///
-/// @param anomalies with excerpts, the first few of each kind
-/// @param counts how many of each kind there are, by label; kinds without one are left out
-/// @param operations by `:f` and then by the type of their end: `ok`, `fail`, `info`
-/// @param acknowledgedRecords whose offset was told
-/// @param readRecords different ones that some consumer got
-/// @param unseen acknowledged, and got by nobody until the end
-/// @param waits how long partitions took no record, longest first
-/// @param recoveries for each fault
+/// @param anomalies the first few anomalies of each kind, with excerpts
+/// @param counts the number of anomalies by the label of their kind; kinds that did not occur are
+///     omitted
+/// @param operations the number of operations by `:f` and then by completion type: `ok`, `fail` or
+///     `info`
+/// @param acknowledgedRecords the number of acknowledged records
+/// @param readRecords the number of distinct records that consumers received
+/// @param unseen the number of acknowledged records that no consumer received
+/// @param waits the intervals in which a partition was unavailable, longest first
+/// @param recoveries one for each fault
 public record Judgement(
         List<Anomaly> anomalies,
         Map<String, Long> counts,
@@ -32,10 +34,10 @@ public record Judgement(
         recoveries = List.copyOf(recoveries);
     }
 
-    /// How long it took after this part of the faults, at most.
+    /// Returns a quantile of the recovery times. Faults without a recovery are ignored.
     ///
-    /// @param part such as 0.99; those that nothing recovered from are left out
-    /// @return 0 when there were none
+    /// @param part the quantile, such as 0.99
+    /// @return 0 if there were no recoveries
     public long recoveryNanos(double part) {
         var sorted =
                 recoveries.stream()
@@ -48,20 +50,20 @@ public record Judgement(
                 : sorted[Math.max(0, (int) Math.ceil(part * sorted.length) - 1)];
     }
 
-    /// A time in which a partition was sent records and acknowledged none.
+    /// An interval in which records were sent to a partition and none was acknowledged.
     ///
-    /// @param key the history's number of the partition
+    /// @param key the number that identifies the partition in the history
     public record Wait(long key, long fromNanos, long toNanos) {
         public long nanos() {
             return toNanos - fromNanos;
         }
     }
 
-    /// From a fault's beginning until every partition has acknowledged a record that was sent after
-    /// it.
+    /// The time from the start of a fault until every partition has acknowledged a record that was
+    /// sent after that start.
     ///
-    /// @param fault its place in the list of faults
-    /// @param nanos [#NEVER] when that did not happen before the history ended
+    /// @param fault the index in the list of faults
+    /// @param nanos [#NEVER] if the history ended first
     public record Recovery(int fault, long nanos) {
         public static final long NEVER = -1;
     }

@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// A judgement as lines for a terminal.
+/// Formats a [Judgement] for a terminal.
 public final class JudgementText {
     private JudgementText() {}
 
-    /// What was done and what came of it, then every anomaly that was kept, with its lines.
+    /// Returns the operation counts and totals, followed by each retained anomaly with its excerpt.
     public static List<String> of(Judgement judgement) {
         var lines = new ArrayList<String>();
         judgement
@@ -52,22 +52,22 @@ public final class JudgementText {
 
     private static String unavailability(Judgement judgement) {
         if (judgement.waits().isEmpty()) {
-            return "no partition waited half a second";
+            return "no partition was unavailable for 0.5 s or longer";
         }
         var worst = judgement.waits().getFirst();
-        return "%s at worst (key %s)".formatted(seconds(worst.nanos()), worst.key());
+        return "longest %s (key %s)".formatted(seconds(worst.nanos()), worst.key());
     }
 
     private static String recovery(Judgement judgement) {
         long never =
                 judgement.recoveries().stream().filter(r -> r.nanos() == Recovery.NEVER).count();
-        return "p50 %s, p99 %s, max %s, of %s faults%s"
+        return "p50 %s, p99 %s, max %s over %s faults%s"
                 .formatted(
                         seconds(judgement.recoveryNanos(0.5)),
                         seconds(judgement.recoveryNanos(0.99)),
                         seconds(judgement.recoveryNanos(1)),
                         judgement.recoveries().size(),
-                        never == 0 ? "" : "; %s never".formatted(never));
+                        never == 0 ? "" : "; %s without recovery".formatted(never));
     }
 
     private static String seconds(long nanos) {

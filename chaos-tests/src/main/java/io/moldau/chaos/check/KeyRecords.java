@@ -1,22 +1,23 @@
 package io.moldau.chaos.check;
 
-/// All that a history tells about one key: which value is at which offset, and what became of each.
+/// The state of one key in a history: the mapping between values and offsets, and the flags of each
+/// value.
 ///
-/// About 17 bytes for each record where values and offsets are dense.
+/// It uses about 17 bytes per record if values and offsets are dense.
 final class KeyRecords {
-    /// Somebody began to send it.
+    /// A producer invoked a send of the value.
     static final int BEGUN = 1;
 
-    /// Its offset, or that it was kept, was told.
+    /// The send was acknowledged, with or without an offset.
     static final int ACKNOWLEDGED = 1 << 1;
 
-    /// Certainly not kept.
+    /// The send definitely failed.
     static final int FAILED = 1 << 2;
 
-    /// Somebody got it.
+    /// A consumer received the value.
     static final int READ = 1 << 3;
 
-    /// It was at two offsets, and that was said.
+    /// The value was already reported as a duplicate.
     static final int DOUBLED = 1 << 4;
 
     static final long ABSENT = PagedLongs.ABSENT;
@@ -26,7 +27,8 @@ final class KeyRecords {
     private final PagedLongs values = new PagedLongs();
     private final PagedMarks marks = new PagedMarks();
 
-    /// Places that a consumer passed over: process, index, its last offset, its next one.
+    /// The gaps in the offsets that consumers read, as (process, history index, previous offset,
+    /// next offset) tuples.
     private final LongList gaps = new LongList();
 
     private long highestRead = -1;
@@ -39,7 +41,7 @@ final class KeyRecords {
         return key;
     }
 
-    /// @return the marks that the value had before
+    /// @return the previous flags of the value
     int mark(long value, int mark) {
         return marks.add(value, mark);
     }
@@ -48,9 +50,9 @@ final class KeyRecords {
         return marks.get(value);
     }
 
-    /// Notes where a value is, unless another place was noted first.
+    /// Records the offset of a value unless it already has one.
     ///
-    /// @return the place that was noted first, [#ABSENT] when none was
+    /// @return the previous offset, or [#ABSENT] if there was none
     long placeAt(long value, long offset) {
         long before = offsets.get(value);
         if (before == ABSENT) {
@@ -59,9 +61,9 @@ final class KeyRecords {
         return before;
     }
 
-    /// Notes what is at an offset, unless another value was noted first.
+    /// Records the value at an offset unless it already has one.
     ///
-    /// @return the value that was noted first, [#ABSENT] when none was
+    /// @return the previous value, or [#ABSENT] if there was none
     long occupy(long offset, long value) {
         long before = values.get(offset);
         if (before == ABSENT) {
@@ -70,12 +72,12 @@ final class KeyRecords {
         return before;
     }
 
-    /// Where a value is, [#ABSENT] when nobody knows.
+    /// Returns the offset of a value, or [#ABSENT] if it is unknown.
     long offsetOf(long value) {
         return offsets.get(value);
     }
 
-    /// What is at an offset, [#ABSENT] when nobody knows.
+    /// Returns the value at an offset, or [#ABSENT] if it is unknown.
     long valueAt(long offset) {
         return values.get(offset);
     }
@@ -84,7 +86,7 @@ final class KeyRecords {
         highestRead = Math.max(highestRead, offset);
     }
 
-    /// The highest offset that anybody got, -1 when nobody got any.
+    /// Returns the highest offset that a consumer received, or -1 if none did.
     long highestRead() {
         return highestRead;
     }
@@ -101,8 +103,8 @@ final class KeyRecords {
     }
 
     interface GapVisitor {
-        /// @param from the last offset before it
-        /// @param to the first behind it
+        /// @param from the last offset before the gap
+        /// @param to the first offset after the gap
         void gap(int process, long index, long from, long to);
     }
 

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 
-/// The keys of a history, in the order in which they were first named.
+/// The keys of a history, in the order of their first occurrence.
 final class KeyTable {
     private final LongMap places = new LongMap();
     private final List<KeyRecords> keys = new ArrayList<>();
@@ -14,7 +14,7 @@ final class KeyTable {
         return keys.get(place(key));
     }
 
-    /// A small number for the key, from 0.
+    /// Returns the dense, zero-based index of a key, and adds the key if it is new.
     int place(long key) {
         long place = places.get(key);
         if (place != LongMap.ABSENT) {
@@ -25,7 +25,7 @@ final class KeyTable {
         return keys.size() - 1;
     }
 
-    /// The key of a small number.
+    /// Returns the key with the given index.
     KeyRecords at(int place) {
         return keys.get(place);
     }

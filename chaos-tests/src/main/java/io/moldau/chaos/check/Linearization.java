@@ -6,13 +6,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Looks for an order in which one topic's operations could have been done one by one: each between
-/// its beginning and its end, each with the answer that it got.
+/// Searches for a sequential order of the operations on one topic in which each operation takes
+/// effect between its invocation and its completion and gets its recorded response.
 ///
-/// The search is exponential in how many run at once, so topics should be short-lived.
+/// The search is exponential in the number of concurrent operations, so topics should be
+/// short-lived.
 ///
-/// Source: Wing and Gong, "Testing and verifying concurrent objects" (1993); what was tried is
-/// remembered, as Lowe does in "Testing for linearizability" (2017).
+/// See Wing and Gong, "Testing and verifying concurrent objects" (1993). Visited states are
+/// memoized as in Lowe, "Testing for linearizability" (2017).
 final class Linearization {
     private static final int TRIES_MAX = 1_000_000;
 
@@ -30,14 +31,14 @@ final class Linearization {
     enum Verdict {
         POSSIBLE,
         IMPOSSIBLE,
-        /// Too many at once.
+        /// The search reached its limit because too many operations were concurrent.
         UNDECIDED
     }
 
-    /// A place in the search: what was done, and the partitions that the topic has then.
+    /// A search state: the operations linearized so far, and the resulting partition count.
     private record Point(BitSet done, int partitions) {}
 
-    /// Whether there is such an order for a topic that does not exist at first.
+    /// Determines whether such an order exists. The topic does not exist initially.
     Verdict find() {
         if (search(0)) {
             return Verdict.POSSIBLE;
@@ -56,7 +57,7 @@ final class Linearization {
         for (int i = done.nextClearBit(0); i < operations.size(); i = done.nextClearBit(i + 1)) {
             var operation = operations.get(i);
             if (operation.beganNanos() > firstEndNanos) {
-                break; // Another one of the rest had ended by then.
+                break; // Another remaining operation must come first.
             }
             int after = operation.after(partitions);
             if (after != TopicOperation.IMPOSSIBLE) {

@@ -2,7 +2,7 @@ package io.moldau.chaos.check;
 
 import java.util.Arrays;
 
-/// Numbers in a row, without boxes.
+/// A growable list of primitive longs.
 final class LongList {
     private long[] values = new long[16];
     private int size;

@@ -2,7 +2,8 @@ package io.moldau.chaos.check;
 
 import java.util.Arrays;
 
-/// A number for each of some numbers, without a box: open addressing, half full at most.
+/// A hash map from primitive longs to primitive longs, with open addressing and a load factor of at
+/// most 0.5.
 final class LongMap {
     static final long ABSENT = Long.MIN_VALUE;
 
@@ -10,12 +11,12 @@ final class LongMap {
     private long[] values = absent(8);
     private int size;
 
-    /// [#ABSENT] when none.
+    /// Returns the value, or [#ABSENT] if there is none.
     long get(long key) {
         return values[slot(key)];
     }
 
-    /// @param value anything but [#ABSENT]; nothing is ever taken out one by one
+    /// @param value any value except [#ABSENT]; individual entries cannot be removed
     void put(long key, long value) {
         int slot = slot(key);
         if (values[slot] == ABSENT) {
@@ -46,7 +47,7 @@ final class LongMap {
         }
     }
 
-    /// Where `key` is, or where it would be.
+    /// Returns the slot that holds `key`, or the free slot in which it would be inserted.
     private int slot(long key) {
         int mask = keys.length - 1;
         int slot = (int) ((key * 0x9E37_79B9_7F4A_7C15L) >>> 32) & mask;

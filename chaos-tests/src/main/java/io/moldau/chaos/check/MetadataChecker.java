@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Judges what admins were told about topics: for each topic there must be an order of what was
-/// asked that explains every answer.
+/// Checks that topic admin operations are linearizable: for each topic, some order of the requests
+/// must explain every response.
 ///
 /// ```
 /// {… :type :invoke, :f :create-topic, :value ["meta-3" 2]}
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// {… :type :info, :f :delete-topic, :value ["meta-3"]}
 /// ```
 ///
-/// A refusal says what it is for: `exists`, `absent` or `not-more`. Any other failure tells
-/// nothing.
+/// The errors `exists`, `absent` and `not-more` reveal the state of the topic. Operations that
+/// failed with any other error are ignored.
 public final class MetadataChecker {
     private static final int LINES_MAX = 24;
 
@@ -55,7 +55,7 @@ public final class MetadataChecker {
     private void note(Operation began, Operation ended) {
         var answer = answer(ended);
         if (answer == null) {
-            return; // It failed for a reason that says nothing about the topic.
+            return; // The error does not reveal the state of the topic.
         }
         boolean known = answer != Answer.UNKNOWN;
         boolean told = known && began.f().equals("describe-topic");
@@ -113,10 +113,10 @@ public final class MetadataChecker {
     }
 
     private static IllegalArgumentException unknown(Operation op) {
-        return new IllegalArgumentException("not an operation on a topic: " + op);
+        return new IllegalArgumentException("not a topic operation: " + op);
     }
 
-    /// Judges every topic. Called once, when the history is whole.
+    /// Checks every topic. Must be called once, after the last operation.
     public void end() {
         open.values().forEach(this::noteUnended);
         byTopic.forEach(this::judge);
@@ -138,18 +138,18 @@ public final class MetadataChecker {
     private void judge(String topic, List<TopicOperation> asked) {
         switch (new Linearization(asked).find()) {
             case POSSIBLE -> {
-                // As promised.
+                // No anomaly.
             }
             case IMPOSSIBLE ->
                     add(
                             Kind.NOT_LINEARIZABLE,
-                            "no order of the %s operations on topic %s explains their answers"
+                            "no order of the %s operations on topic %s explains their responses"
                                     .formatted(asked.size(), topic),
                             asked);
             case UNDECIDED ->
                     add(
                             Kind.MALFORMED_HISTORY,
-                            "too much at once on topic %s to be judged".formatted(topic),
+                            "cannot check topic %s: too many concurrent operations".formatted(topic),
                             asked);
         }
     }
@@ -162,7 +162,7 @@ public final class MetadataChecker {
         findings.count(kind);
     }
 
-    /// What was found, with its lines.
+    /// Returns the anomalies with their excerpts.
     public List<Anomaly> anomalies() {
         var all = new ArrayList<>(anomalies);
         findings.kept()
@@ -176,12 +176,12 @@ public final class MetadataChecker {
         return all;
     }
 
-    /// How many of each kind, by its label.
+    /// Returns the number of anomalies by the label of their kind.
     public Map<String, Long> counts() {
         return findings.counts();
     }
 
-    /// By `:f`, then by outcome.
+    /// Returns the number of operations by `:f` and then by outcome.
     public Map<String, Map<String, Long>> operations() {
         return operations;
     }

@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How operations end, and whether the history keeps the rules of one: a process does one thing at
-/// a time, and one whose operation was given up is never heard of again.
+/// Pairs completions with their invocations, counts the outcomes, and checks that the history is
+/// well formed: a process runs one operation at a time, and it never appears again after an
+/// operation with an unknown outcome.
 final class Outcomes {
     private final Findings findings;
     private final Map<Integer, Operation> open = new HashMap<>();
@@ -24,12 +25,13 @@ final class Outcomes {
         this.findings = findings;
     }
 
-    /// Follows a client's operation.
+    /// Tracks a client operation.
     ///
-    /// @return how it began, or itself when it begins; null when it fits nowhere
+    /// @return the matching invocation, the operation itself if it is an invocation, or null if it
+    ///     is not valid at this point of the history
     @Nullable Operation follow(Operation op) {
         if (gone.get(op.process())) {
-            malformed(op, "process %s goes on after it was given up", op.process());
+            malformed(op, "process %s continues after an operation with an unknown outcome", op.process());
             return null;
         }
         return op.type() == Stage.INVOKE ? begin(op) : end(op);
@@ -38,7 +40,7 @@ final class Outcomes {
     private Operation begin(Operation op) {
         var other = open.put(op.process(), op);
         if (other != null) {
-            malformed(op, "process %s has not ended operation %s", op.process(), other.index());
+            malformed(op, "process %s invokes an operation before operation %s has completed", op.process(), other.index());
         }
         return op;
     }
@@ -49,7 +51,7 @@ final class Outcomes {
             gone.set(op.process());
         }
         if (began == null) {
-            malformed(op, "process %s ends what it did not begin", op.process());
+            malformed(op, "process %s completes an operation that it did not invoke", op.process());
             return null;
         }
         count(op.f(), op.type().label());
@@ -70,7 +72,8 @@ final class Outcomes {
                 arguments);
     }
 
-    /// By `:f`, then by outcome. What never ended counts as `info`. Called once, at the end.
+    /// Returns the number of operations by `:f` and then by outcome. An operation that never
+    /// completed counts as `info`. Must be called once, after the last operation.
     Map<String, Map<String, Long>> counts() {
         open.values().forEach(op -> count(op.f(), Stage.INFO.label()));
         open.clear();

@@ -2,7 +2,7 @@ package io.moldau.chaos.check;
 
 import java.util.Arrays;
 
-/// Numbers by number, eight bytes for each place in a page that is in use.
+/// A sparse array of longs. It uses eight bytes per element of each allocated page.
 final class PagedLongs {
     static final long ABSENT = Long.MIN_VALUE;
 

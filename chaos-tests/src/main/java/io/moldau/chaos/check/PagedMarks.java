@@ -1,6 +1,7 @@
 package io.moldau.chaos.check;
 
-/// Up to eight marks for every number, one byte for each place in a page that is in use.
+/// A sparse array with up to eight flags per index. It uses one byte per element of each allocated
+/// page.
 final class PagedMarks {
     private static final int PAGE_BITS = 12;
     private static final int PAGE_MASK = (1 << PAGE_BITS) - 1;
@@ -16,7 +17,7 @@ final class PagedMarks {
         return page == null ? 0 : page[(int) index & PAGE_MASK];
     }
 
-    /// @return the marks that were there before
+    /// @return the previous flags
     int add(long index, int marks) {
         var page = pages.get(index >> PAGE_BITS);
         int place = (int) index & PAGE_MASK;
@@ -25,7 +26,7 @@ final class PagedMarks {
         return before;
     }
 
-    /// Shows every number that has a mark, page by page.
+    /// Visits every index that has a flag set, page by page.
     void forEach(Visitor visitor) {
         pages.forEach((number, page) -> {
             for (int i = 0; i < page.length; i++) {

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Arrays that are there only where something was put: indexes that lie close together cost what an
-/// array costs, and a far one costs one page.
+/// The lazily allocated pages of a sparse array. Dense indexes cost as much memory as a plain
+/// array, and an outlying index costs one page.
 ///
-/// @param <P> a page: an array
+/// @param <P> the array type of a page
 final class Pages<P> {
     private static final int DENSE_MAX = 1 << 20;
 
@@ -25,7 +25,7 @@ final class Pages<P> {
         void page(long number, P page);
     }
 
-    /// The page of this number, null when nothing was put there.
+    /// Returns the page with this number, or null if it is not allocated.
     @SuppressWarnings("unchecked")
     @Nullable P find(long number) {
         if (number < 0 || number >= DENSE_MAX) {
@@ -34,7 +34,7 @@ final class Pages<P> {
         return number < dense.length ? (P) dense[(int) number] : null;
     }
 
-    /// The page of this number, an empty one when there was none.
+    /// Returns the page with this number, and allocates it if necessary.
     @SuppressWarnings("unchecked")
     P get(long number) {
         if (number < 0 || number >= DENSE_MAX) {
@@ -50,7 +50,7 @@ final class Pages<P> {
         return (P) dense[index];
     }
 
-    /// Shows every page, those of small numbers in their order and then the far ones in theirs.
+    /// Visits the dense pages in ascending order, and then the outlying pages in ascending order.
     @SuppressWarnings("unchecked")
     void forEach(Visitor<P> visitor) {
         for (int i = 0; i < dense.length; i++) {

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What was got, against what was sent and in which order.
+/// Checks the records that consumers received against the records that were sent, and checks their
+/// order.
 final class Reads {
     private static final long NOWHERE = -1;
 
@@ -24,7 +25,8 @@ final class Reads {
     private final KeyTable keys;
     private final Writes writes;
 
-    /// For each process, its latest offset of each key; [#NOWHERE] where it may begin anew.
+    /// For each process, the last offset that it read of each key; [#NOWHERE] if it may continue at
+    /// any offset.
     private final Map<Integer, LongMap> positions = new HashMap<>();
 
     private long readRecords;
@@ -35,7 +37,8 @@ final class Reads {
         this.writes = writes;
     }
 
-    /// The process chose its partitions anew: whatever comes next is a beginning.
+    /// Resets the positions of a process after `assign` or `subscribe`, so that it may continue at
+    /// any offset.
     void onAssigned(Operation op) {
         positions.remove(op.process());
     }
@@ -51,7 +54,7 @@ final class Reads {
                 case Send send -> own.add(send);
                 case Sent(var key, var value, _) -> own.add(new Send(key, value));
                 case Poll() -> {
-                    // It got no answer.
+                    // The poll has no result.
                 }
                 case Polled(var batches) -> {
                     for (var batch : batches) {
@@ -72,7 +75,7 @@ final class Reads {
                         Kind.PRECOMMITTED_READ,
                         op,
                         Needle.ofValue(batch.key(), found.value()),
-                        "a transaction read value %s of key %s, which it had sent itself",
+                        "a transaction read its own uncommitted value %s of key %s",
                         found.value(),
                         batch.key());
             }
@@ -85,7 +88,7 @@ final class Reads {
         records.onRead(found.offset());
         int before = records.mark(value, KeyRecords.READ);
         if ((before & KeyRecords.READ) != 0) {
-            return; // Judged when it was first read.
+            return; // Already checked when it was first read.
         }
         readRecords++;
         if ((before & KeyRecords.BEGUN) == 0) {
@@ -93,7 +96,7 @@ final class Reads {
                     Kind.UNEXPECTED_WRITE,
                     op,
                     Needle.ofValue(records.key(), value),
-                    "value %s of key %s is at offset %s, and nobody sent it",
+                    "value %s of key %s is at offset %s, but no producer sent it",
                     value,
                     records.key(),
                     found.offset());
@@ -102,15 +105,16 @@ final class Reads {
                     Kind.ABORTED_READ,
                     op,
                     Needle.ofValue(records.key(), value),
-                    "value %s of key %s is at offset %s, and its send failed",
+                    "value %s of key %s is at offset %s, but its send failed",
                     value,
                     records.key(),
                     found.offset());
         }
     }
 
-    /// A consumer that keeps its partition gets its records in their order, and all of them. What
-    /// lies between two offsets may become known later, so that is judged at the end.
+    /// Checks that a consumer reads every record in order for as long as it keeps a partition. A
+    /// gap is only recorded here and checked at the end, because the records inside it may appear
+    /// later in the history.
     private void follow(Operation op, LongMap positionOf, KeyRecords records, long offset) {
         long key = records.key();
         long before = positionOf.get(key);
@@ -128,7 +132,7 @@ final class Reads {
                 List.of(
                         Needle.ofOffset(op.process(), key, before),
                         Needle.ofOffset(op.process(), key, offset)),
-                "process %s got offset %s of key %s after offset %s",
+                "process %s read offset %s of key %s after offset %s",
                 op.process(),
                 offset,
                 key,
@@ -140,12 +144,12 @@ final class Reads {
         findings.add(kind, op.index(), List.of(needle), format, arguments);
     }
 
-    /// A process that will not be heard of again, or whose polls came to nothing.
+    /// Discards the positions of a process that has ended or whose poll failed.
     void forget(int process) {
         positions.remove(process);
     }
 
-    /// Different values that somebody got.
+    /// Returns the number of distinct values that consumers received.
     long readRecords() {
         return readRecords;
     }

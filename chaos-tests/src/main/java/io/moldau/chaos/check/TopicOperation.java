@@ -2,12 +2,12 @@ package io.moldau.chaos.check;
 
 import java.util.List;
 
-/// What an admin asked about one topic, what it was told, and when.
+/// An admin request for one topic, with its response and timing.
 ///
-/// @param partitions that were asked for, or told of; 0 for a topic that is not there
-/// @param endNanos [Long#MAX_VALUE] when nobody knows whether it was done: it may be done at any
-///   time from its beginning on, or never
-/// @param lines of the history
+/// @param partitions the requested or described partition count; 0 if the topic does not exist
+/// @param endNanos [Long#MAX_VALUE] if the outcome is unknown: the operation may take effect at any
+///     time after its invocation, or never
+/// @param lines the operation's lines in the history
 record TopicOperation(
         Ask ask,
         Answer answer,
@@ -15,7 +15,7 @@ record TopicOperation(
         long beganNanos,
         long endNanos,
         List<String> lines) {
-    /// What [#after] gives where an answer does not fit.
+    /// The result of [#after] if the response is inconsistent with the state of the topic.
     static final int IMPOSSIBLE = -1;
 
     enum Ask {
@@ -26,20 +26,20 @@ record TopicOperation(
     }
 
     enum Answer {
-        /// Done, or told.
+        /// The request succeeded.
         DONE,
-        /// Refused: there is one of this name.
+        /// Rejected: the topic already exists.
         EXISTS,
-        /// Refused: there is none of this name.
+        /// Rejected: the topic does not exist.
         ABSENT,
-        /// Refused: it has as many partitions already.
+        /// Rejected: the topic already has at least that many partitions.
         NOT_MORE,
-        /// Nobody knows.
+        /// The outcome is unknown.
         UNKNOWN
     }
 
-    /// A topic that had `before` partitions has this many when this was done at that moment;
-    /// [#IMPOSSIBLE] when the answer would have been another.
+    /// Returns the partition count after applying this operation to a topic with `before`
+    /// partitions, or [#IMPOSSIBLE] if the response would have been different.
     int after(int before) {
         return switch (answer) {
             case DONE, UNKNOWN -> done(before);

@@ -6,12 +6,14 @@ import io.moldau.chaos.history.Mop.Sent;
 import io.moldau.chaos.history.Operation;
 import java.util.List;
 
-/// Transactions of which nobody knows whether they were committed: all of it is there, or nothing.
+/// Checks the atomicity of transactions with an unknown outcome: either all of their records are
+/// visible, or none.
 final class TornTransactions {
     private final Findings findings;
     private final KeyTable keys;
 
-    /// Index, number of records, and key and value of each.
+    /// For each transaction: its history index, its record count, and the key, value and offset of
+    /// each record.
     private final LongList transactions = new LongList();
 
     TornTransactions(Findings findings, KeyTable keys) {
@@ -25,7 +27,7 @@ final class TornTransactions {
             count += mop instanceof Sent ? 1 : 0;
         }
         if (count < 2) {
-            return; // Half of one record cannot be there.
+            return; // A single record is always atomic.
         }
         transactions.add(op.index());
         transactions.add(count);
@@ -38,7 +40,7 @@ final class TornTransactions {
         }
     }
 
-    /// Called once, when all that can be read was read.
+    /// Must be called once, after the final read.
     void judge() {
         int at = 0;
         while (at < transactions.size()) {
@@ -68,7 +70,7 @@ final class TornTransactions {
                     List.of(
                             Needle.ofIndex(index),
                             Needle.ofValue(transactions.get(read), transactions.get(read + 1))),
-                    "of one transaction value %s of key %s is there, and value %s of key %s is not",
+                    "value %s of key %s is visible, but value %s of key %s from the same transaction is missing",
                     transactions.get(read + 1),
                     transactions.get(read),
                     transactions.get(passed + 1),

@@ -11,12 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What was sent, and what was promised for it.
+/// Tracks sent records and checks the offsets in their acknowledgements.
 final class Writes {
     private final Findings findings;
     private final KeyTable keys;
 
-    /// For each process, its latest acknowledged offset of each key.
+    /// For each process, the last acknowledged offset of each key.
     private final Map<Integer, LongMap> lastOffsets = new HashMap<>();
 
     private long acknowledged;
@@ -34,14 +34,14 @@ final class Writes {
                         Kind.MALFORMED_HISTORY,
                         op.index(),
                         List.of(Needle.ofValue(key, value)),
-                        "value %s of key %s is sent a second time",
+                        "value %s of key %s is sent twice",
                         value,
                         key);
             }
         }
     }
 
-    /// What the broker promised to keep.
+    /// Records a successful operation, whose records the broker must retain.
     void onAcknowledged(Operation op) {
         for (var mop : op.mops()) {
             switch (mop) {
@@ -52,14 +52,14 @@ final class Writes {
                 }
                 case Send(var key, var value) -> acknowledge(key, value);
                 case Poll(), Polled(_) -> {
-                    // Reads judges these.
+                    // [Reads] checks polls.
                 }
             }
         }
     }
 
-    /// An operation that was given up, though some of its records had been acknowledged. Without
-    /// transactions each of them counts.
+    /// Records a send with an unknown outcome in which some records were acknowledged. Outside a
+    /// transaction, each acknowledgement is binding on its own.
     void onPartlyAcknowledged(Operation op) {
         for (var mop : op.mops()) {
             if (mop instanceof Sent(var key, var value, var offset)) {
@@ -76,14 +76,14 @@ final class Writes {
         }
     }
 
-    /// What was certainly not done.
+    /// Records an operation that definitely failed.
     void onFailed(Operation op) {
         for (var mop : op.mops()) {
             switch (mop) {
                 case Sent(var key, var value, _) -> fail(op, key, value);
                 case Send(var key, var value) -> fail(op, key, value);
                 case Poll(), Polled(_) -> {
-                    // It sent nothing.
+                    // A poll sends no records.
                 }
             }
         }
@@ -96,13 +96,14 @@ final class Writes {
                     Kind.ABORTED_READ,
                     op.index(),
                     List.of(Needle.ofValue(key, value)),
-                    "value %s of key %s had been read when its send failed",
+                    "value %s of key %s was read before its send failed",
                     value,
                     key);
         }
     }
 
-    /// A value has one offset, and an offset one value; whoever says so first is believed.
+    /// Checks that a value has only one offset and an offset has only one value. The first
+    /// observation is the reference.
     void place(Operation op, KeyRecords records, long value, long offset) {
         long key = records.key();
         long place = records.placeAt(value, offset);
@@ -113,7 +114,7 @@ final class Writes {
                     Kind.DUPLICATE,
                     op.index(),
                     List.of(Needle.ofValue(key, value)),
-                    "value %s of key %s is at offset %s and at offset %s",
+                    "value %s of key %s is at both offset %s and offset %s",
                     value,
                     key,
                     place,
@@ -125,7 +126,7 @@ final class Writes {
                     Kind.INCONSISTENT_OFFSETS,
                     op.index(),
                     List.of(Needle.ofOffset(key, offset), Needle.ofValue(key, other)),
-                    "offset %s of key %s holds value %s and value %s",
+                    "offset %s of key %s holds both value %s and value %s",
                     offset,
                     key,
                     other,
@@ -133,7 +134,7 @@ final class Writes {
         }
     }
 
-    /// One process's records lie in the order in which it sent them.
+    /// Checks that the records of one process are in the order in which it sent them.
     private void follow(Operation op, long key, long offset) {
         var offsets = lastOffsets.computeIfAbsent(op.process(), _ -> new LongMap());
         long before = offsets.get(key);
@@ -153,7 +154,7 @@ final class Writes {
         offsets.put(key, offset);
     }
 
-    /// A process that will not be heard of again.
+    /// Discards the state of a process that has ended.
     void forget(int process) {
         lastOffsets.remove(process);
     }

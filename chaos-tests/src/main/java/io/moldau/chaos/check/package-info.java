@@ -1,11 +1,10 @@
-/// Judges histories. Every anomaly is named as Jepsen's Kafka workload names it, where that has a
-/// name.
+/// Checks client histories for anomalies, and implements `moldau chaos check`. An anomaly has the
+/// same name as in Jepsen's Kafka workload, if that workload defines it.
 ///
-/// What lives here: checkers that take operations and give anomalies, and `moldau chaos check`. A
-/// history is walked through twice, once to judge and once to quote, and is never in memory. What
-/// it may touch: `chaos.history` and `chaos.timeline`.
+/// A history is streamed and never held in memory. The first pass checks it, and a second pass
+/// collects excerpts for the anomalies.
 ///
-/// Source: Jepsen's reports on Redpanda 21.10.1 and Bufstream 0.1 for the names.
+/// The anomaly names are from Jepsen's reports on Redpanda 21.10.1 and Bufstream 0.1.
 @NullMarked
 package io.moldau.chaos.check;
 

@@ -18,13 +18,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 
-/// The cluster of a run: our own, or somebody else's.
+/// The cluster of a run: either one that the harness starts, or an external one.
 final class Clusters implements AutoCloseable {
     private static final int SMALL_DISK_MB_MIN = 512;
     private static final int RECORD_BYTES = 400;
 
-    /// Segments roll, damage is looked for and followers leave the in-sync replicas often enough to
-    /// be seen in minutes.
+    /// With these settings, segment rolls, log scrubbing and ISR shrinks are frequent enough to
+    /// occur in a run of a few minutes.
     private static final List<String> SETTINGS =
             List.of(
                     "replica.lag.time.max.ms=4000",
@@ -72,7 +72,7 @@ final class Clusters implements AutoCloseable {
         return new Clusters(nodes, "Moldau " + ownVersion(), home, security);
     }
 
-    /// Room for everything that is written, twice.
+    /// Returns twice the expected size of all records of the run.
     private static int diskMb(DrillPlan plan) {
         long bytes = 2L * plan.recordsPerSecond() * plan.lasts().toSeconds() * RECORD_BYTES;
         return (int) Math.max(SMALL_DISK_MB_MIN, bytes >> 20);
@@ -89,7 +89,7 @@ final class Clusters implements AutoCloseable {
                     ClusterEye.answer(eye.admin().describeCluster().nodes())
                             .orElseThrow(() ->
                                     new IllegalStateException(
-                                            "nobody answers at " + target.bootstrap()))
+                                            "no broker responds at " + target.bootstrap()))
                             .stream()
                             .map(Node::id)
                             .toList();
@@ -113,7 +113,7 @@ final class Clusters implements AutoCloseable {
         return name;
     }
 
-    /// Those of `kinds` that can be done to these nodes.
+    /// Returns the fault kinds in `kinds` that these nodes support.
     static Set<FaultKind> possible(Set<FaultKind> kinds, Nodes nodes) {
         var possible = EnumSet.copyOf(kinds);
         switch (nodes) {
@@ -123,10 +123,10 @@ final class Clusters implements AutoCloseable {
                     possible.remove(FaultKind.DISK_FULL);
                 }
             }
-            default -> throw new IllegalArgumentException("nodes of an unknown kind: " + nodes);
+            default -> throw new IllegalArgumentException("unknown cluster type: " + nodes);
         }
         if (possible.isEmpty()) {
-            throw new IllegalStateException("none of the faults can be done to this cluster");
+            throw new IllegalStateException("this cluster supports none of the requested faults");
         }
         return possible;
     }
@@ -143,7 +143,7 @@ final class Clusters implements AutoCloseable {
         };
     }
 
-    /// What was asked for and cannot be done here, and why.
+    /// Describes the requested faults that this cluster does not support, with the reason.
     List<String> skipped(Set<FaultKind> asked) {
         var sentences = new ArrayList<String>();
         if (nodes instanceof OwnNodes own) {
@@ -154,13 +154,13 @@ final class Clusters implements AutoCloseable {
             if (!left.isEmpty()) {
                 sentences.add(
                         left.stream().map(FaultKind::label).collect(Collectors.joining(", "))
-                                + ": not possible on a cluster that is not ours");
+                                + ": not supported on an external cluster");
             }
         }
         return sentences;
     }
 
-    /// Of our own nodes; the history and the report stay.
+    /// Deletes the data of a cluster that the harness started. The history and the report are kept.
     void deleteData() {
         if (nodes instanceof OwnNodes own) {
             own.close();

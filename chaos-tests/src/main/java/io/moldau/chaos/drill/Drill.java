@@ -29,10 +29,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// One run from the first process to the report.
+/// One fault injection run, from starting the cluster to writing the report.
 ///
-/// Faults come in episodes: some that overlap, then the time until all replicas are in sync again,
-/// then a short calm. In the end everything is healed and read back.
+/// Faults are injected in episodes. An episode consists of overlapping faults, a wait until all
+/// replicas are in sync again, and a short quiet period. After the last episode, all records are
+/// read back.
 public final class Drill {
     private static final Duration WHOLE_WITHIN = Duration.ofSeconds(60);
     private static final Duration GIVEN_UP_AFTER = Duration.ofMinutes(2);
@@ -52,19 +53,22 @@ public final class Drill {
     private volatile Scene scene;
     private int planned;
 
-    /// @param out where progress is told
+    /// @param out receives the progress output
     public Drill(DrillPlan plan, PrintWriter out) {
         this.plan = plan;
         this.out = out;
     }
 
-    /// What came of a run.
+    /// The result of a run.
     ///
-    /// @param recoveries until all replicas were in sync again, after each episode
-    /// @param longestStallNanos of a `read_committed` consumer; 0 if none reached half a second
+    /// @param recoveries a summary of how long it took after each episode until all replicas were
+    ///     in sync
+    /// @param longestStallNanos the longest stall of a `read_committed` consumer; 0 if none reached
+    ///     half a second
     public record Result(RunReport report, String recoveries, long longestStallNanos) {}
 
-    /// Ends the run early: what is under way is undone, and what there is gets judged. Any thread.
+    /// Ends the run early. Active faults are reverted, and the history so far is checked. May be
+    /// called from any thread.
     public void stop() {
         asked = true;
         var now = scene;
@@ -73,7 +77,7 @@ public final class Drill {
         }
     }
 
-    /// @throws IllegalStateException the cluster or its clients cannot be started
+    /// @throws IllegalStateException if the cluster or its clients cannot be started
     public Result run() throws IOException, InterruptedException {
         try (var cluster = Clusters.start(plan)) {
             var result = run(cluster);
@@ -104,12 +108,12 @@ public final class Drill {
                 var eye = eye(cluster, workload)) {
             var progress = new Progress(clock, out, workload::noteFault);
             progress.tell(
-                    "%s nodes, %s, seed %s: clients run"
+                    "%s nodes, %s, seed %s: workload started"
                             .formatted(cluster.nodes().ids().size(), cluster.name(), plan.seed()));
             try (var watch = new Watch(eye, ticker(progress, workload, eye))) {
                 scene = new Scene(cluster.nodes(), eye, clock, workload::crashOne);
                 strike(cluster.nodes(), eye, progress);
-                progress.tell("healed; reading everything back");
+                progress.tell("all faults reverted; reading all records back");
                 var result = workload.finish(READ_WITHIN);
                 checkStalls(result, workloadPlan.stallAllowance().plus(plan.overriddenTimeouts()));
                 return judged(cluster, progress, watch, result);
@@ -132,13 +136,14 @@ public final class Drill {
         };
     }
 
-    /// Faults until the time is over or somebody asks to stop; then everything is healed.
+    /// Injects faults until the configured duration has elapsed or a stop is requested. All faults
+    /// are reverted on return.
     private void strike(Nodes nodes, ClusterEye eye, Progress progress)
             throws InterruptedException {
         var nemesis = new Nemesis(scene, progress);
         var episodes = Plan.of(plan.seed(), Clusters.possible(plan.faults(), nodes));
         if (!eye.awaitWhole(WHOLE_WITHIN)) {
-            problems.add("the cluster was not whole to begin with");
+            problems.add("the cluster was not fully in sync before the first fault");
         }
         long endNanos = clock.nanos() + plan.lasts().toNanos();
         while (clock.nanos() < endNanos && !asked) {
@@ -149,7 +154,7 @@ public final class Drill {
             boolean recovered = recover(episode, nodes, eye, progress);
             outages.add(new FaultSpan("episode", "", beganNanos, clock.nanos(), ""));
             if (!recovered) {
-                problems.add("given up after episode %s".formatted(episode.number()));
+                problems.add("run aborted: the cluster did not recover from episode %s".formatted(episode.number()));
                 return;
             }
             scene.hold(episode.calmMs());
@@ -166,7 +171,7 @@ public final class Drill {
         if (!inTime) {
             problem(
                     progress,
-                    "not whole %s s after episode %s (%s): %s"
+                    "replicas not in sync %s s after episode %s (%s): %s"
                             .formatted(
                                     WHOLE_WITHIN.toSeconds(),
                                     episode.number(),
@@ -178,13 +183,14 @@ public final class Drill {
         return isWhole;
     }
 
-    /// A node that does not come back ends the run, and not without a report.
+    /// Restarts the nodes that have exited. A failed restart is recorded as a problem, so that the
+    /// run still ends with a report.
     private void revive(OwnNodes own, Progress progress) {
         try {
             own.revive().forEach(said -> problem(progress, said));
         } catch (IllegalStateException stays) {
             var why = String.valueOf(stays.getMessage()).lines().findFirst().orElse("");
-            problem(progress, "a node could not be started again: " + why);
+            problem(progress, "failed to restart a node: " + why);
         }
     }
 
@@ -216,21 +222,21 @@ public final class Drill {
         problems.addAll(progress.failures());
         problems.addAll(result.problems());
         if (planned > 0 && spans.size() < Math.max(1, planned / STEPS_MIN)) {
-            problems.add("of %s faults only %s were done".formatted(planned, spans.size()));
+            problems.add("%s faults were planned, but only %s were injected".formatted(planned, spans.size()));
         } else if (planned == 0) {
-            problems.add("no fault was done");
+            problems.add("no fault was injected");
         }
         if (judgement.acknowledgedRecords() == 0) {
             problems.add("no record was acknowledged");
         }
         if (!result.readToTheEnd()) {
-            problems.add("not everything that was acknowledged could be read back");
+            problems.add("not all acknowledged records could be read back");
         }
         long unrecovered =
                 judgement.recoveries().stream().filter(r -> r.nanos() == Recovery.NEVER).count();
         if (unrecovered > 0) {
             problems.add(
-                    "after %s faults not every partition took records again"
+                    "not all partitions accepted records again after %s of the faults"
                             .formatted(unrecovered));
         }
         var report =

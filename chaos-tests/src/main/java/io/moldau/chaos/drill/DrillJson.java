@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// What came of a run, for programs: one line.
+/// Formats the result of a run as one line of JSON.
 final class DrillJson {
     private DrillJson() {}
 

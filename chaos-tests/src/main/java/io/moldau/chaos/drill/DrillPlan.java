@@ -10,17 +10,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What is asked of a run.
+/// The configuration of a run.
 ///
-/// @param nodes how many of our own to start, where there is no target
-/// @param lasts how long faults are done; starting, healing and reading back come on top
-/// @param recordsPerSecond of all producers together, at most
-/// @param out folder for the history, the report, and our own nodes
-/// @param keepsData whether the nodes' folders stay when nothing was found
-/// @param executable whose processes our own nodes are
-/// @param overrides settings of our own nodes, `key=value`
-/// @param replay the command line that plans the same again
-/// @param secure whether our own nodes require TLS, SCRAM and ACLs
+/// @param nodes the number of nodes to start if there is no target
+/// @param lasts how long faults are injected, excluding startup, recovery and the final read
+/// @param recordsPerSecond the maximum rate of all producers combined
+/// @param out the directory for the history, the report and the nodes' data
+/// @param keepsData whether to keep the nodes' directories if the run passes
+/// @param executable the executable that runs the nodes
+/// @param overrides the node settings, as `key=value`
+/// @param replay the command line that reproduces the fault schedule
+/// @param secure whether the nodes require TLS, SCRAM and ACLs
 public record DrillPlan(
         int nodes,
         Duration lasts,
@@ -43,7 +43,8 @@ public record DrillPlan(
         overrides = List.copyOf(overrides);
     }
 
-    /// What overrides add to the time until a failed node is replaced as leader or in-sync replica.
+    /// Returns the time that the overrides add until a failed node is replaced as leader or removed
+    /// from the ISR.
     Duration overriddenTimeouts() {
         return Duration.ofMillis(
                 overrides.stream()
@@ -55,10 +56,10 @@ public record DrillPlan(
                         .sum());
     }
 
-    /// A cluster that is not ours.
+    /// An external cluster.
     ///
-    /// @param name such as `Apache Kafka 4.3.1`
-    /// @param commands by which its nodes are ended and started
+    /// @param name the display name, such as `Apache Kafka 4.3.1`
+    /// @param commands the shell commands that stop and start its nodes
     public record Target(String name, String bootstrap, Map<ForeignNodes.Verb, String> commands) {
         public Target {
             commands = Map.copyOf(commands);

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Tells a run as it goes, and keeps count of its faults. Any thread.
+/// Prints the progress of a run and records its faults. Thread-safe.
 final class Progress implements Nemesis.Listener {
     private final RunClock clock;
     private final PrintWriter out;
@@ -28,7 +28,7 @@ final class Progress implements Nemesis.Listener {
     private final Map<FaultKind, String> lastSkip = new EnumMap<>(FaultKind.class);
     private final Map<FaultKind, Integer> skips = new EnumMap<>(FaultKind.class);
 
-    /// @param history takes every fault that is over
+    /// @param history receives each fault after it has ended
     Progress(RunClock clock, PrintWriter out, Consumer<FaultSpan> history) {
         this.clock = clock;
         this.out = out;
@@ -47,7 +47,7 @@ final class Progress implements Nemesis.Listener {
         tell(
                 String.format(
                         Locale.ROOT,
-                        "%-13s %s: undone after %.1f s%s",
+                        "%-13s %s: reverted after %.1f s%s",
                         span.kind(),
                         span.target(),
                         (span.endedNanos() - span.beganNanos()) / 1e9,
@@ -66,7 +66,7 @@ final class Progress implements Nemesis.Listener {
             skips.merge(kind, 1, Integer::sum);
             lastSkip.put(kind, why);
         }
-        tell("%-13s left out: %s".formatted(kind.label(), why));
+        tell("%-13s skipped: %s".formatted(kind.label(), why));
     }
 
     void tell(String text) {
@@ -84,7 +84,7 @@ final class Progress implements Nemesis.Listener {
     void tell(LoadSample load, ClusterSample cluster) {
         var lacking = ClusterEye.lacking(cluster).size();
         tell(
-                "%s acks/s, p99 %s ms, lag %s, %s of %s partitions whole, %s faults"
+                "%s acks/s, p99 %s ms, lag %s, %s of %s partitions in sync, %s faults"
                         .formatted(
                                 load.acknowledged(),
                                 load.latencyP99Micros() / 1000,
@@ -94,7 +94,7 @@ final class Progress implements Nemesis.Listener {
                                 spans.size()));
     }
 
-    /// What was done, in the order of its beginnings.
+    /// Returns the injected faults, ordered by start time.
     List<FaultSpan> spans() {
         synchronized (spans) {
             var sorted = new ArrayList<>(spans);
@@ -103,19 +103,19 @@ final class Progress implements Nemesis.Listener {
         }
     }
 
-    /// What could not be done as it should, or not be undone.
+    /// Returns a message for each fault that failed to be injected or reverted.
     List<String> failures() {
         synchronized (failures) {
             return List.copyOf(failures);
         }
     }
 
-    /// What was left out, how often and why at last.
+    /// Returns a message for each skipped fault kind, with the count and the most recent reason.
     List<String> skipped() {
         synchronized (skips) {
             return skips.entrySet().stream()
                     .map(entry ->
-                            "%s was left out %s times: %s"
+                            "%s was skipped %s times: %s"
                                     .formatted(
                                             entry.getKey().label(),
                                             entry.getValue(),

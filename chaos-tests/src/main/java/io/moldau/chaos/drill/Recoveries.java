@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/// How long it took each time, after the last fault of an episode was undone, until every partition
-/// had all its replicas again. Belongs to one thread.
+/// Collects, for each episode, the time from reverting its last fault until all replicas of all
+/// partitions were in sync. Not thread-safe.
 final class Recoveries {
     private final List<Duration> durations = new ArrayList<>();
 

@@ -31,16 +31,16 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/// `moldau chaos run`: a cluster of real processes meets faults, and its clients tell what they
-/// saw.
+/// `moldau chaos run`: injects faults into a cluster of real processes and checks the history of
+/// its clients.
 @Command(
         name = "run",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a cluster of real processes, does harm to it under load, and judges what clients saw.",
+            "Starts a cluster of real processes, injects faults under load, and checks the clients' history for anomalies.",
             "",
-            "Exit status 0 says that nothing was found and that the run did what it planned."
+            "Exits with 0 if no anomaly was found and the run completed as planned."
         })
 public final class RunCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -53,27 +53,27 @@ public final class RunCommand implements Callable<Integer> {
             names = "--nodes",
             defaultValue = "3",
             paramLabel = "N",
-            description = "How many nodes to start, 3 or more (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes to start, at least 3 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--minutes",
             defaultValue = "10",
             paramLabel = "M",
-            description = "How long faults are done (default: ${DEFAULT-VALUE}).")
+            description = "Minutes of fault injection (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
     @Option(
             names = "--rate",
             defaultValue = "500",
             paramLabel = "R",
-            description = "Records a second of all producers, at most (default: ${DEFAULT-VALUE}).")
+            description = "Maximum records per second of all producers combined (default: ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
-            description = "Plans the same again: kinds, aims and times of all faults.")
+            description = "Seed of the fault schedule: the kinds, targets and times of all faults.")
     private Long seed;
 
     @Option(
@@ -81,7 +81,7 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "FAULT",
             description = {
-                "Only these, by name or by family (processes, links, admin, clients, disks):",
+                "Inject only these faults, by name or by family (processes, links, admin, clients, disks):",
                 "kill, fast-restart, term, rolling, pause, clock, cut-one-way, cut, isolate, delay,"
                         + " throttle, swallow, reset, voters, reassign, elect, client-crash,"
                         + " truncate, flip-bits, old-piece, delete-index, power-loss, disk-loss,"
@@ -94,31 +94,30 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "WORKLOAD",
             description =
-                    "Only these: assign, group, txn, metadata, librdkafka, kafka-python. All but txn by"
-                            + " default.")
+                    "Run only these workloads: assign, group, txn, metadata, librdkafka, kafka-python (default: all except txn).")
     private List<String> workloads = List.of();
 
     @Option(
             names = "--topics",
             defaultValue = "2",
             paramLabel = "N",
-            description = "Topics with records (default: ${DEFAULT-VALUE}).")
+            description = "Number of topics to produce to (default: ${DEFAULT-VALUE}).")
     private int topics;
 
     @Option(
             names = "--partitions",
             defaultValue = "6",
             paramLabel = "N",
-            description = "Partitions of each (default: ${DEFAULT-VALUE}).")
+            description = "Number of partitions per topic (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "Where history, report and nodes go (default: ./chaos-SEED).")
+            description = "Directory for the history, the report and the nodes' data (default: ./chaos-SEED).")
     private Path out;
 
-    @Option(names = "--keep", description = "Keeps the nodes' folders even when nothing was found.")
+    @Option(names = "--keep", description = "Keep the nodes' directories even if the run passes.")
     private boolean keep;
 
     @Option(
@@ -129,23 +128,23 @@ public final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--executable",
             paramLabel = "FILE",
-            description = "The moldau to run (default: this one).")
+            description = "The moldau executable to test (default: this one).")
     private Path executable;
 
     @Option(
             names = "--override",
             paramLabel = "KEY=VALUE",
-            description = "A setting of every node, as moldau start takes it.")
+            description = "Override a setting on every node, as in moldau start.")
     private List<String> overrides = List.of();
 
     @Option(
             names = "--format",
             defaultValue = "text",
             paramLabel = "FORMAT",
-            description = "text, or json: one line for programs at the end, and no progress.")
+            description = "Output format: text, or json for a single result line without progress output.")
     private Format format;
 
-    @ArgGroup(exclusive = false, heading = "%nAnother cluster in place of our own:%n")
+    @ArgGroup(exclusive = false, heading = "%nTo test an external cluster:%n")
     private Foreign foreign;
 
     private enum Format {
@@ -153,41 +152,41 @@ public final class RunCommand implements Callable<Integer> {
         JSON
     }
 
-    /// How somebody else's cluster is reached and disturbed.
+    /// The address of an external cluster and the commands that control its nodes.
     private static final class Foreign {
         @Option(
                 names = "--target",
                 required = true,
                 paramLabel = "HOST:PORT",
-                description = "Its address.")
+                description = "Bootstrap address of the cluster.")
         private String bootstrap;
 
         @Option(
                 names = "--target-name",
                 defaultValue = "another cluster",
                 paramLabel = "NAME",
-                description = "What the report calls it.")
+                description = "Name of the cluster in the report.")
         private String name;
 
         @Option(
                 names = "--kill-cmd",
                 paramLabel = "LINE",
-                description = "A shell line for kill -9 of node {id}; likewise the others.")
+                description = "Shell command that sends SIGKILL to a node. In all commands, {id} is replaced with the node id.")
         private String kill;
 
-        @Option(names = "--stop-cmd", paramLabel = "LINE", description = "SIGTERM; waits.")
+        @Option(names = "--stop-cmd", paramLabel = "LINE", description = "Shell command that sends SIGTERM to a node and waits until it exits.")
         private String stop;
 
         @Option(
                 names = "--start-cmd",
                 paramLabel = "LINE",
-                description = "Starts it on its data; may wait until it serves.")
+                description = "Shell command that starts a node on its existing data. It may wait until the node is ready.")
         private String start;
 
-        @Option(names = "--pause-cmd", paramLabel = "LINE", description = "SIGSTOP.")
+        @Option(names = "--pause-cmd", paramLabel = "LINE", description = "Shell command that sends SIGSTOP to a node.")
         private String pause;
 
-        @Option(names = "--resume-cmd", paramLabel = "LINE", description = "SIGCONT.")
+        @Option(names = "--resume-cmd", paramLabel = "LINE", description = "Shell command that sends SIGCONT to a node.")
         private String resume;
 
         private DrillPlan.Target target() {
@@ -232,7 +231,7 @@ public final class RunCommand implements Callable<Integer> {
         }
     }
 
-    /// Ctrl-C: what is under way is undone and judged before the process ends.
+    /// Handles Ctrl-C: delays the exit until active faults are reverted and the history is checked.
     private static void endEarly(Drill drill, CountDownLatch finished) {
         drill.stop();
         try {
@@ -268,7 +267,7 @@ public final class RunCommand implements Callable<Integer> {
 
     private DrillPlan plan() {
         if (nodes < 3 && foreign == null) {
-            throw misuse("--nodes must be at least 3: fewer cannot lose one.");
+            throw misuse("--nodes must be at least 3: a smaller cluster cannot tolerate the loss of a node.");
         }
         if (secure && foreign != null) {
             throw misuse("--secure cannot be combined with --target.");
@@ -313,19 +312,19 @@ public final class RunCommand implements Callable<Integer> {
         }
     }
 
-    /// The file that this process runs from; where it runs from classes, a line that does the same.
+    /// Returns the `--executable` option, or else the executable that started this process.
     private Path executable() {
         if (executable != null) {
             return executable.toAbsolutePath();
         }
         var own = System.getProperty("moldau.executable");
         if (own == null && foreign == null) {
-            throw misuse("--executable FILE says which moldau to run.");
+            throw misuse("Cannot determine the moldau executable. Specify it with --executable FILE.");
         }
         return Path.of(own == null ? "moldau" : own).toAbsolutePath();
     }
 
-    /// The same options with the seed among them.
+    /// Returns the command line of this run, with `--seed` added if it was not given.
     static String replay(ParseResult parsed, long chosen) {
         var line = new ArrayList<>(List.of("moldau", "chaos", "run"));
         for (var option : new LinkedHashSet<>(parsed.matchedOptions())) {

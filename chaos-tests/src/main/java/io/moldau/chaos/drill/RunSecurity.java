@@ -46,7 +46,7 @@ final class RunSecurity {
         return UUID.randomUUID().toString();
     }
 
-    /// Options of `moldau start`, the same for every node.
+    /// Returns the options of `moldau start`, which are the same for every node.
     List<String> nodeArguments() {
         var arguments = new ArrayList<String>();
         List.of(
@@ -93,7 +93,7 @@ final class RunSecurity {
 
     /// Creates the ACLs of the workload and waits until every node has them and both users.
     ///
-    /// @throws IllegalStateException that did not happen in time
+    /// @throws IllegalStateException if that does not happen in time
     void grant(Nodes nodes) throws InterruptedException {
         var brokers =
                 nodes.ids().stream()
@@ -104,7 +104,8 @@ final class RunSecurity {
             try (var operator = admin(nodes, OPERATOR);
                     var client = admin(nodes, CLIENT)) {
                 operator.createAcls(workloadAcls()).all().get();
-                // Created last and checked by each node itself, so it implies the others there.
+                // This ACL is created last and each node checks it locally, so a node that has it
+                // also has the others.
                 operator.createAcls(
                                 List.of(
                                         allow(

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Looks at the cluster several times a second and keeps what changed.
+/// Samples the cluster state several times per second. It retains a sample if the state has
+/// changed, and otherwise one every five seconds.
 final class Watch implements AutoCloseable {
     private static final long EVERY_MS = 250;
     private static final long KEPT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -16,7 +17,7 @@ final class Watch implements AutoCloseable {
     private final List<ClusterSample> samples = new ArrayList<>();
     private final Thread thread = Thread.ofVirtual().name("watch").unstarted(this::run);
 
-    /// @param tick called about once a second
+    /// @param tick called about once per second
     Watch(ClusterEye eye, Runnable tick) {
         this.eye = eye;
         this.tick = tick;

@@ -1,8 +1,7 @@
-/// A whole run: a cluster, its clients, its faults, and what came of it.
+/// The harness behind `moldau chaos run`. It starts a cluster and a workload, injects faults,
+/// checks the history, and produces the progress output, the report and the exit status.
 ///
-/// What lives here: the order of things, the progress lines, the exit status, the command. What it
-/// may touch: all the other rooms of `chaos` but the simulator. Who calls it: `moldau chaos run`,
-/// and tests.
+/// It uses all other `chaos` packages except the simulator.
 @NullMarked
 package io.moldau.chaos.drill;
 

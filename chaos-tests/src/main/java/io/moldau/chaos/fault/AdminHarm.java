@@ -22,7 +22,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.DuplicateVoterException;
 
-/// What an operator does to a cluster, at bad moments.
+/// Runs admin operations during other faults: reassignments, leader elections and voter changes.
 final class AdminHarm {
     private static final int PARTITIONS_AT_ONCE = 3;
     private static final int LEAST_REPLICAS = 2;
@@ -35,11 +35,11 @@ final class AdminHarm {
 
     private AdminHarm() {}
 
-    /// Some partitions that have replicas, as they were seen last.
+    /// Returns a few random partitions from the latest cluster sample.
     private static List<PartitionSample> some(Strike strike) {
         var seen = new ArrayList<>(strike.scene().eye().latest().partitions());
         if (seen.isEmpty()) {
-            throw new Skipped("nobody knows of any partition");
+            throw new Skipped("no partition metadata is available");
         }
         Collections.shuffle(seen, strike.luck());
         int count = 1 + strike.luck().nextInt(Math.min(PARTITIONS_AT_ONCE, seen.size()));
@@ -57,7 +57,8 @@ final class AdminHarm {
         return samples.stream().map(PartitionSample::name).collect(Collectors.joining(","));
     }
 
-    /// Its answer, or what was wrong in a few words.
+    /// Waits for the response. Returns an empty string on success, and otherwise a short
+    /// description of the error.
     private static String outcome(KafkaFuture<?> future) throws InterruptedException {
         try {
             future.get(ANSWERED_WITHIN_MS, TimeUnit.MILLISECONDS);
@@ -65,7 +66,7 @@ final class AdminHarm {
         } catch (ExecutionException refused) {
             return refused.getCause().getClass().getSimpleName();
         } catch (TimeoutException nobody) {
-            return "no answer";
+            return "no response";
         }
     }
 
@@ -83,11 +84,12 @@ final class AdminHarm {
         var admin = strike.scene().eye().admin();
         var failure = outcome(admin.alterPartitionReassignments(moves).all());
         if (!failure.isEmpty()) {
-            strike.say("moving: " + failure);
+            strike.say("reassignment failed: " + failure);
         }
     }
 
-    /// To other nodes where there are more than replicas; else one replica fewer, and back again.
+    /// Moves partitions to other nodes if there are more nodes than replicas. Otherwise removes one
+    /// replica and adds it back later.
     static void reassign(Strike strike) throws InterruptedException {
         var chosen = some(strike);
         strike.begin(names(chosen));
@@ -116,7 +118,8 @@ final class AdminHarm {
         return List.copyOf(ids.subList(0, count));
     }
 
-    /// As many replicas as before: on a cluster with room to spare they stay where they went.
+    /// Restores the original replication factor. A partition that kept its replication factor stays
+    /// on its new replicas.
     private static void restore(
             Strike strike,
             Map<TopicPartition, List<Integer>> before,
@@ -146,7 +149,8 @@ final class AdminHarm {
                 .anyMatch(sample -> sample.replicas().containsAll(wanted.get(partition)));
     }
 
-    /// The replicas' order says who is preferred.
+    /// Shuffles the replica order, which changes the preferred leader, and triggers a preferred
+    /// leader election.
     static void elect(Strike strike) throws InterruptedException {
         var chosen = some(strike);
         strike.begin(names(chosen));
@@ -159,7 +163,7 @@ final class AdminHarm {
         var failure =
                 outcome(admin.electLeaders(ElectionType.PREFERRED, orders.keySet()).partitions());
         if (!failure.isEmpty()) {
-            strike.say("electing: " + failure);
+            strike.say("leader election failed: " + failure);
         }
     }
 
@@ -178,7 +182,7 @@ final class AdminHarm {
                         .filter(voter -> aimed.contains(voter.replicaId()))
                         .findFirst()
                         .or(() -> voters.stream().findFirst())
-                        .orElseThrow(() -> new Skipped("nobody tells who votes"));
+                        .orElseThrow(() -> new Skipped("cannot describe the voters of the metadata quorum"));
         strike.begin("voter " + chosen.replicaId());
         try {
             var removed =
@@ -188,7 +192,7 @@ final class AdminHarm {
                                     .removeRaftVoter(
                                             chosen.replicaId(), chosen.replicaDirectoryId())
                                     .all());
-            strike.say(removed.isEmpty() ? "votes no longer" : "removing: " + removed);
+            strike.say(removed.isEmpty() ? "voter removed" : "voter removal failed: " + removed);
             strike.hold();
         } finally {
             addBack(strike, chosen);
@@ -201,8 +205,9 @@ final class AdminHarm {
                 .orElseGet(List::of);
     }
 
-    /// The removal may still be under way, and a node that is cut off tells of voters as they were.
-    /// So it is added until the quorum's leader says that it votes.
+    /// Adds the voter repeatedly until the quorum leader reports it as a duplicate. A single check
+    /// is not enough: the removal may still be in flight, and a partitioned node describes a stale
+    /// voter set.
     private static void addBack(Strike strike, QuorumInfo.ReplicaState voter)
             throws InterruptedException {
         var admin = strike.scene().eye().admin();
@@ -219,18 +224,18 @@ final class AdminHarm {
                         RETRY_MS);
         if (!votes) {
             throw new IllegalStateException(
-                    "voter %s could not be added again".formatted(voter.replicaId()));
+                    "failed to add voter %s back".formatted(voter.replicaId()));
         }
     }
 
-    /// Something that is asked of the cluster.
+    /// An admin request to the cluster.
     @FunctionalInterface
     interface Ask {
-        /// @return empty when it was done, else the error's name
+        /// @return an empty string on success, otherwise the name of the error
         String outcome() throws InterruptedException;
     }
 
-    /// Asks the leader to add a voter until it says more than once that it is one.
+    /// Sends AddRaftVoter until the leader responds with `DUPLICATE_VOTER` several times in a row.
     static boolean isTold(Ask add, long retryMs) throws InterruptedException {
         int told = 0;
         for (int i = 0; i < TRIES && told < TOLD; i++) {
@@ -240,7 +245,7 @@ final class AdminHarm {
         return told == TOLD;
     }
 
-    /// Whether as many nodes vote as the quorum should have.
+    /// Returns true if the quorum has its expected number of voters.
     static boolean isQuorumWhole(Scene scene) {
         return voters(scene.eye()).size() >= Math.min(VOTERS, scene.nodes().ids().size());
     }

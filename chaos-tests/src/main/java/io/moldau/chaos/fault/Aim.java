@@ -1,17 +1,17 @@
 package io.moldau.chaos.fault;
 
-/// Whom a fault is for. Who that is, is known only when it comes.
+/// Selects the nodes that a fault affects. It is resolved to node ids when the fault is injected.
 public enum Aim {
-    /// Any node.
+    /// One random node.
     ONE,
-    /// As many as the others can do without.
+    /// The largest minority of the nodes.
     MINORITY,
-    /// More than the others can do without.
+    /// The smallest majority of the nodes.
     MAJORITY,
     /// Every node.
     ALL,
-    /// The leader of some partition.
+    /// The leader of a random partition.
     LEADER,
-    /// The node that leads the metadata quorum.
+    /// The leader of the metadata quorum.
     CONTROLLER
 }

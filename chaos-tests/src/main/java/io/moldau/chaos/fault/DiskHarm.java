@@ -7,12 +7,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 
-/// What is done to one node's disk while its process is away.
+/// Injects faults into the disk of one node, in most cases while the node is stopped.
 ///
-/// The promise is that records survive as long as a majority of their replicas do. Hence: every
-/// partition has all its replicas and the quorum its voters when the node goes, it is one node, and
-/// what was done to another one's disk before has been found there, for a replica whose damage
-/// nobody has met yet is in sync. The plan sees to it that no other process is away.
+/// The broker guarantees that records survive as long as a majority of their replicas do. A disk
+/// fault therefore affects only one node and has three preconditions: all replicas are in sync, the
+/// quorum has all its voters, and earlier corruption on other nodes has been detected. The last one
+/// is needed because a replica with undetected corruption is still in the ISR. The [Plan] ensures
+/// that no other process is down at the same time.
 final class DiskHarm {
     private static final Duration WHOLE_WITHIN = Duration.ofSeconds(20);
     private static final Duration SCRUBBED_WITHIN = Duration.ofSeconds(40);
@@ -20,7 +21,7 @@ final class DiskHarm {
 
     private DiskHarm() {}
 
-    /// What is done to the folder of a node that is stopped.
+    /// Modifies the data directory of a stopped node and returns a description of the change.
     @FunctionalInterface
     interface Damage {
         String doTo(Path data, Strike strike) throws IOException;
@@ -29,10 +30,10 @@ final class DiskHarm {
     private static void awaitWhole(Strike strike) throws IOException, InterruptedException {
         awaitScrubbed(strike);
         if (!strike.scene().eye().awaitWhole(WHOLE_WITHIN)) {
-            throw new Skipped("not every partition had all its replicas");
+            throw new Skipped("not all replicas were in sync");
         }
         if (!AdminHarm.isQuorumWhole(strike.scene())) {
-            throw new Skipped("the metadata quorum lacked voters");
+            throw new Skipped("the metadata quorum was missing voters");
         }
     }
 
@@ -42,7 +43,7 @@ final class DiskHarm {
         for (int id : own.ids()) {
             while (!LogFiles.isScrubbed(own.data(id))) {
                 if (strike.scene().isOver() || System.nanoTime() - endNanos > 0) {
-                    throw new Skipped("damage done before may not have been found yet");
+                    throw new Skipped("earlier corruption may still be undetected");
                 }
                 strike.scene().hold(LOOK_EVERY_MS);
             }
@@ -58,7 +59,7 @@ final class DiskHarm {
         var own = scene.own();
         var ids = scene.take(scene.aimed(strike.fault().aim(), strike.luck()));
         if (ids.isEmpty()) {
-            throw new Skipped("another fault has the node already");
+            throw new Skipped("the node is in use by another fault");
         }
         try {
             awaitWhole(strike);
@@ -69,7 +70,7 @@ final class DiskHarm {
         }
     }
 
-    /// Ends a node, in order or not, damages its disk and starts it again.
+    /// Stops a node, cleanly or with SIGKILL, corrupts its data directory and restarts it.
     static void damage(Strike strike, boolean onlyKill, Damage damage) throws Exception {
         onOne(strike, (own, id) -> damage(strike, own, id, onlyKill, damage));
     }
@@ -81,7 +82,7 @@ final class DiskHarm {
                 own.kill(id);
             } else {
                 own.stop(id);
-                strike.say("stopped in order");
+                strike.say("clean shutdown");
             }
             strike.say(damage.doTo(own.data(id), strike));
             LogFiles.forgetScrub(own.data(id));
@@ -91,7 +92,8 @@ final class DiskHarm {
         }
     }
 
-    /// The node runs on for a while after the copy was made, and then finds the copy.
+    /// Copies the logs of a node, lets the node run for a while, and then replaces its logs with
+    /// the stale copy.
     static void oldPiece(Strike strike) throws Exception {
         onOne(
                 strike,
@@ -121,11 +123,11 @@ final class DiskHarm {
     static void full(Strike strike) throws Exception {
         var scene = strike.scene();
         var own = scene.own();
-        var disk = own.smallDisk().orElseThrow(() -> new Skipped("no small disk can be had here"));
+        var disk = own.smallDisk().orElseThrow(() -> new Skipped("a size-limited file system is not available on this machine"));
         int id = own.ids().getLast();
         var ids = scene.take(Set.of(id));
         if (ids.isEmpty()) {
-            throw new Skipped("another fault has the node already");
+            throw new Skipped("the node is in use by another fault");
         }
         try {
             awaitWhole(strike);

@@ -2,10 +2,10 @@ package io.moldau.chaos.fault;
 
 import java.util.List;
 
-/// Faults that overlap. When all are undone the cluster gets the time to become whole, and some
-/// calm.
+/// A set of overlapping faults. After all of them are reverted, the cluster gets time to recover,
+/// followed by a quiet period.
 ///
-/// @param number from 1
+/// @param number the sequence number, starting at 1
 public record Episode(int number, List<PlannedFault> faults, long calmMs) {
     public Episode {
         faults = List.copyOf(faults);

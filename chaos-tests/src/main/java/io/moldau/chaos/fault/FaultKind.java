@@ -7,72 +7,73 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// What may be done to a cluster.
+/// The kinds of faults that a run can inject.
 public enum FaultKind {
-    /// `kill -9`, and a start some seconds later.
+    /// Sends SIGKILL and restarts the node a few seconds later.
     KILL(Family.PROCESS, 1_000, 8_000),
-    /// `kill -9`, and a start at once.
+    /// Sends SIGKILL and restarts the node immediately.
     FAST_RESTART(Family.PROCESS, 0, 0),
-    /// SIGTERM, and a start later.
+    /// Sends SIGTERM and restarts the node later.
     TERM(Family.PROCESS, 200, 5_000),
-    /// SIGTERM and a start of one node after the other, each once the last is in sync again.
+    /// Performs a rolling restart with SIGTERM. Each node is restarted after the previous one is
+    /// back in sync.
     ROLLING(Family.PROCESS, 0, 0),
-    /// SIGSTOP, and SIGCONT later.
+    /// Sends SIGSTOP, and SIGCONT later.
     PAUSE(Family.PROCESS, 500, 8_000),
-    /// A node whose clock is wrong by seconds to minutes.
+    /// Skews the clock of a node by seconds to minutes.
     CLOCK(Family.PROCESS, 3_000, 8_000),
 
-    /// What one node says does not reach another; what that one says arrives.
+    /// Blocks the traffic from one node to another, but not in the opposite direction.
     CUT_ONE_WAY(Family.LINK, 1_000, 10_000),
-    /// Two nodes do not reach each other.
+    /// Partitions two nodes from each other.
     CUT(Family.LINK, 1_000, 10_000),
-    /// Nodes are cut from all others, and not from clients.
+    /// Partitions a group of nodes from all other nodes, but not from the clients.
     ISOLATE(Family.LINK, 1_000, 10_000),
-    /// What nodes say to each other takes long.
+    /// Adds latency between nodes.
     DELAY(Family.LINK, 3_000, 10_000),
-    /// Nodes can say each other little in a second.
+    /// Limits the bandwidth between nodes.
     THROTTLE(Family.LINK, 3_000, 10_000),
-    /// Connections are taken, and nobody ever answers.
+    /// Accepts connections between nodes but discards all data (a black hole).
     SWALLOW(Family.LINK, 1_000, 8_000),
-    /// Connections break, again and again.
+    /// Resets the connections between nodes repeatedly.
     RESET(Family.LINK, 500, 5_000),
 
-    /// A voter of the metadata quorum votes no longer, and then does again.
+    /// Removes a voter from the metadata quorum and adds it back.
     VOTERS(Family.ADMIN, 1_000, 5_000),
-    /// Partitions move to other nodes, or lose a replica for a while.
+    /// Reassigns partitions to other nodes, or removes one of their replicas temporarily.
     REASSIGN(Family.ADMIN, 1_000, 5_000),
-    /// Leaders move to other nodes.
+    /// Moves partition leadership to other nodes.
     ELECT(Family.ADMIN, 0, 0),
 
-    /// A client ends without a word.
+    /// Crashes a client without a clean shutdown.
     CLIENT_CRASH(Family.CLIENT, 0, 0),
 
-    /// The end of a stopped node's log is cut off.
+    /// Truncates log segments of a stopped node.
     TRUNCATE(Family.DISK, 0, 1_500),
-    /// Bits of a stopped node's log are flipped.
+    /// Flips bits in log segments of a stopped node.
     FLIP_BITS(Family.DISK, 0, 1_500),
-    /// A stopped node gets an older copy of its logs.
+    /// Replaces logs of a stopped node with a stale copy.
     OLD_PIECE(Family.DISK, 1_500, 3_000),
-    /// The indexes of a stopped node's logs are deleted.
+    /// Deletes log indexes of a stopped node.
     DELETE_INDEX(Family.DISK, 0, 1_500),
-    /// A machine goes down: of what was not synced, any part is lost.
+    /// Simulates a power failure, in which any part of the unsynced data may be lost.
     POWER_LOSS(Family.DISK, 0, 1_500),
-    /// A node comes back with an empty disk.
+    /// Restarts a node with an empty disk.
     DISK_LOSS(Family.DISK, 0, 1_500),
-    /// A node's disk is full to the last byte.
+    /// Fills the disk of a node.
     DISK_FULL(Family.DISK, 3_000, 8_000);
 
     private final Family family;
     private final long lastsMsMin;
     private final long lastsMsMax;
 
-    /// What a fault gets at.
+    /// The part of the system that a fault affects.
     public enum Family {
         PROCESS,
         LINK,
         ADMIN,
         CLIENT,
-        /// One node's data: while they are not whole again, nothing else may take a process away.
+        /// The data of one node. No other fault may stop a process until that data is repaired.
         DISK
     }
 
@@ -94,13 +95,13 @@ public enum FaultKind {
         return lastsMsMax;
     }
 
-    /// Whether it is about the whole of the cluster, so that no process may be away for another
-    /// reason.
+    /// Returns true if the fault needs a healthy cluster, so that no process may be down for
+    /// another reason.
     boolean wantsAllProcesses() {
         return family == Family.DISK || this == ROLLING;
     }
 
-    /// Whether processes are away meanwhile, or replicas are.
+    /// Returns true if the fault makes processes or replicas unavailable.
     boolean takesReplicas() {
         return family == Family.PROCESS
                 || family == Family.DISK
@@ -108,7 +109,8 @@ public enum FaultKind {
                 || this == VOTERS;
     }
 
-    /// Whether it can be done to a cluster of which nothing is known but its address and commands.
+    /// Returns true if the fault can be injected into an external cluster, using only its address
+    /// and control commands.
     public boolean isForeign() {
         return switch (this) {
             case KILL, FAST_RESTART, TERM, ROLLING, PAUSE, REASSIGN, ELECT, CLIENT_CRASH -> true;
@@ -132,13 +134,13 @@ public enum FaultKind {
         };
     }
 
-    /// As the command line names it.
+    /// Returns the name that is used on the command line.
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// @param labels names of kinds or, in the plural, of families: `links`, `disks`
-    /// @throws IllegalArgumentException a name that is none; the message lists those that are
+    /// @param labels the names of fault kinds, or of families such as `links` and `disks`
+    /// @throws IllegalArgumentException if a name is unknown; the message lists the valid names
     public static Set<FaultKind> of(List<String> labels) {
         var kinds = EnumSet.noneOf(FaultKind.class);
         for (var label : labels) {
@@ -149,7 +151,7 @@ public enum FaultKind {
                             .toList();
             if (found.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "no fault '%s'; there are %s".formatted(label, labels()));
+                        "unknown fault '%s'; valid faults are %s".formatted(label, labels()));
             }
             kinds.addAll(found);
         }

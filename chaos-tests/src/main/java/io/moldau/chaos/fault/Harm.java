@@ -1,11 +1,11 @@
 package io.moldau.chaos.fault;
 
-/// The way in which one kind of fault is done.
+/// Injects one kind of fault.
 @FunctionalInterface
 interface Harm {
-    /// Does it, lets it last and undoes it, whatever happens meanwhile.
+    /// Injects the fault, keeps it active for its duration, and reverts it even if an error occurs.
     ///
-    /// @throws Skipped it cannot be done now
-    /// @throws Exception it went wrong; what it did is undone as far as that can be
+    /// @throws Skipped if the fault cannot be injected now
+    /// @throws Exception if the injection failed; its effects are reverted as far as possible
     void strike(Strike strike) throws Exception;
 }

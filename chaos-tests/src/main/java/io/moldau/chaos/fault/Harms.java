@@ -1,6 +1,6 @@
 package io.moldau.chaos.fault;
 
-/// How each kind of fault is done.
+/// Maps each [FaultKind] to its [Harm].
 final class Harms {
     private Harms() {}
 
@@ -52,7 +52,7 @@ final class Harms {
     private static void crashClient(Strike strike) {
         var who = strike.scene().clients().crashOne(strike.fault().luck());
         if (who.isEmpty()) {
-            throw new Skipped("no client could be crashed");
+            throw new Skipped("there is no client to crash");
         }
         strike.begin(who);
     }

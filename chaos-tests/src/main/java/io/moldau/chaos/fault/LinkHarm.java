@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.function.Function;
 
-/// What is done to the network between nodes. Clients reach every node all the time.
+/// Injects faults into the network between nodes. Clients can always reach every node.
 final class LinkHarm {
     private static final int DELAY_MS_MAX = 400;
     private static final int JITTER_MS_MAX = 200;
@@ -23,7 +23,7 @@ final class LinkHarm {
         }
     }
 
-    /// A node that is aimed at, and any other one.
+    /// Returns a target node and one other node, in random order.
     private static int[] pair(Strike strike) {
         var scene = strike.scene();
         int one = scene.aimed(strike.fault().aim(), strike.luck()).iterator().next();
@@ -93,6 +93,6 @@ final class LinkHarm {
             broken += group.stream().mapToInt(network::reset).sum();
             scene.hold(RESET_EVERY_MS);
         }
-        strike.say("%s connections broken".formatted(broken));
+        strike.say("%s connections reset".formatted(broken));
     }
 }

@@ -17,27 +17,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/// Damage to the files of partitions whose node is stopped. Each method says what it did.
+/// Corrupts the partition files of a stopped node. Each method that injects a fault returns a
+/// description of what it changed.
 ///
-/// It knows names and framing of Kafka's logs, by which file a node tells that the machine was
-/// started anew, and where it notes that it has read all of its records; nothing else of how they
-/// are written.
+/// The class depends only on the file names and batch framing of Kafka's log format, on the
+/// recovery point checkpoint, on the file with which a node detects a reboot, and on the scrub
+/// checkpoint.
 final class LogFiles {
     private static final String LOG = ".log";
     private static final int PAGE_BYTES = 4096;
     private static final int FLIPS_MAX = 3;
     private static final int BATCH_HEADER_BYTES = 12;
 
-    /// Where a node notes on which boot of the machine it runs.
+    /// The file in which a node records the boot id of the machine.
     private static final String BOOT = "boot.id";
 
-    /// Where it notes when it last had read all of its records through: version, count, and then
-    /// the time, or 0.
+    /// The file in which a node records when it last completed a scrub of all its logs. Its lines
+    /// are the version, the count, and the time or 0.
     private static final String SCRUB = "scrub-checkpoint";
 
     private LogFiles() {}
 
-    /// Folders of the workload's partitions that have a log.
+    /// Returns the directories of the workload's partitions.
     private static List<Path> partitions(Path data) throws IOException {
         try (var entries = Files.list(data)) {
             return entries.filter(
@@ -51,7 +52,7 @@ final class LogFiles {
     private static List<Path> some(Path data, Random luck) throws IOException {
         var all = new ArrayList<Path>();
         for (var folder : partitions(data)) {
-            if (!files(folder, LOG).isEmpty()) { // The first record makes the first segment.
+            if (!files(folder, LOG).isEmpty()) { // The first append creates a segment.
                 all.add(folder);
             }
         }
@@ -72,20 +73,20 @@ final class LogFiles {
         return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
-    /// The node is to read all of its records through once it is back.
+    /// Resets the scrub checkpoint, so that the node scrubs all its logs after it restarts.
     static void forgetScrub(Path data) throws IOException {
-        if (!partitions(data).isEmpty()) { // Where nothing is left, nothing can be found.
+        if (!partitions(data).isEmpty()) { // Without partitions there is nothing to scrub.
             Files.write(data.resolve(SCRUB), List.of("0", "1", "0"));
         }
     }
 
-    /// Whether it has done so since.
+    /// Returns true if the node has completed a scrub since the last [#forgetScrub].
     static boolean isScrubbed(Path data) throws IOException {
         try {
             var lines = Files.readAllLines(data.resolve(SCRUB));
             return lines.size() < 3 || !lines.get(2).matches("0( .*)?");
         } catch (NoSuchFileException _) {
-            return true; // There was no need to.
+            return true; // No scrub was requested.
         }
     }
 
@@ -105,7 +106,7 @@ final class LogFiles {
                 cut += size - keep;
             }
         }
-        return "%s bytes cut off in %s partitions".formatted(cut, chosen.size());
+        return "%s bytes truncated in %s partitions".formatted(cut, chosen.size());
     }
 
     static String flip(Path data, Random luck) throws IOException {
@@ -152,7 +153,7 @@ final class LogFiles {
         try (var entries = Files.list(data)) {
             entries.forEach(OwnNodes::delete);
         }
-        return "everything deleted";
+        return "all files deleted";
     }
 
     static void copyPartitions(Path data, Path copies) throws IOException {
@@ -180,13 +181,14 @@ final class LogFiles {
             OwnNodes.delete(folder);
             copyFolder(copy, folder);
         }
-        return "older copies of %s partitions put back".formatted(chosen.size());
+        return "%s partitions replaced with stale copies".formatted(chosen.size());
     }
 
-    // ---- what a machine forgets that goes down ----
+    // ---- power failure ----
 
-    /// Of all that lies behind the recovery points, any page may be lost, and everything from some
-    /// point on. The next boot of the machine is another one.
+    /// Simulates a power failure. Beyond each recovery point, the log is truncated at a random
+    /// position and random pages before that position are zeroed. The boot id is deleted, so that
+    /// the node detects a reboot.
     static String loseUnsynced(Path data, Random luck) throws IOException {
         var synced = recoveryPoints(data);
         Files.deleteIfExists(data.resolve(BOOT));
@@ -207,11 +209,11 @@ final class LogFiles {
                     }
                 }
                 if (baseOffset(file) <= point) {
-                    break; // Older segments were synced whole.
+                    break; // Older segments are fully synced.
                 }
             }
         }
-        return "%s unsynced bytes lost, %s pages in between".formatted(lost, zeroed);
+        return "%s unsynced bytes lost, %s pages zeroed".formatted(lost, zeroed);
     }
 
     private static long baseOffset(Path file) {
@@ -223,7 +225,7 @@ final class LogFiles {
         var points = new HashMap<String, Long>();
         var file = data.resolve("recovery-point-offset-checkpoint");
         if (Files.exists(file)) {
-            // Version, count, and then a line for each partition.
+            // The file has the version, the count, and then one line per partition.
             Files.readAllLines(file).stream()
                     .map(line -> line.split(" "))
                     .filter(words -> words.length == 3)
@@ -233,7 +235,7 @@ final class LogFiles {
         return points;
     }
 
-    /// Where the first batch begins that has an offset of `point` or more.
+    /// Returns the position of the first batch whose base offset is at least `point`.
     private static long positionOf(FileChannel channel, long base, long point) throws IOException {
         long position = 0;
         var header = ByteBuffer.allocate(BATCH_HEADER_BYTES);
@@ -261,7 +263,8 @@ final class LogFiles {
         return count;
     }
 
-    /// What an index had of them was not synced either.
+    /// Deletes the indexes of a segment, because their entries for the lost batches were not synced
+    /// either.
     private static void cutIndexes(Path segment) {
         var name = segment.getFileName().toString().replace(LOG, "");
         for (var suffix : List.of(".index", ".timeindex")) {

@@ -6,21 +6,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 
-/// Does the faults of an episode, each on a thread of its own.
+/// Injects the faults of an episode, each on its own thread. The name is Jepsen's term for this
+/// role.
 public final class Nemesis {
     private final Scene scene;
     private final Listener listener;
 
-    /// Hears what is done, on the threads that do it.
+    /// Receives fault events on the threads that inject the faults.
     public interface Listener {
         void began(FaultKind kind, String target);
 
         void ended(FaultSpan span);
 
-        /// It was not done, or not undone as it should be.
+        /// Called if injecting or reverting a fault failed.
         void failed(FaultKind kind, Aim aim, String why);
 
-        /// It could not be done here and now, which is nobody's fault.
+        /// Called if the preconditions of a fault were not met. This is not an error.
         void skipped(FaultKind kind, Aim aim, String why);
     }
 
@@ -29,9 +30,9 @@ public final class Nemesis {
         this.listener = listener;
     }
 
-    /// Returns when all faults are undone.
+    /// Runs an episode and returns after all its faults are reverted.
     ///
-    /// @return those that were done, in the order of their beginnings
+    /// @return the injected faults, ordered by start time
     public List<FaultSpan> play(Episode episode) {
         var done = new ArrayList<FaultSpan>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

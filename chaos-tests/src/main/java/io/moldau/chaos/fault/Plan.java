@@ -11,12 +11,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// What a seed does to a cluster: episodes without end, the same for the same seed and kinds.
+/// Generates an unbounded sequence of episodes. The same seed and fault kinds produce the same
+/// sequence.
 ///
-/// An episode is one or two faults that take something from the cluster, and while they last and it
-/// recovers, some that only disturb. Kinds of both sorts come in rounds, each once in a round and
-/// in another order each time, so that even a short run sees most of them. Not for use from several
-/// threads at once.
+/// An episode has one or two major faults, which make processes or replicas unavailable, and
+/// several minor faults that overlap with them and with the recovery. The kinds in each category
+/// are drawn in shuffled rounds, each once per round, so that even a short run covers most of them.
+/// Not thread-safe.
 public final class Plan {
     private static final double TWO_TAKE = 0.4;
     private static final int DISTURB_MAX = 4;
@@ -30,7 +31,7 @@ public final class Plan {
     private final Round disturbing;
     private int episodes;
 
-    /// Some kinds, each once before any of them comes again.
+    /// Draws fault kinds in shuffled rounds, so that each kind is used once before any is repeated.
     private final class Round {
         private final List<FaultKind> kinds;
         private final Deque<FaultKind> toCome = new ArrayDeque<>();
@@ -39,8 +40,8 @@ public final class Plan {
             this.kinds = kinds;
         }
 
-        /// Adds up to `count` of those still to come, in their order, that go together with what is
-        /// there.
+        /// Adds up to `count` of the round's remaining kinds to `together`, in order. Kinds that
+        /// are incompatible with those in `together` are left for later.
         private void draw(int count, List<FaultKind> together) {
             for (int i = 0; i < count && !kinds.isEmpty(); i++) {
                 if (toCome.isEmpty()) {
@@ -69,7 +70,7 @@ public final class Plan {
         this.disturbing = new Round(sorts.get(false));
     }
 
-    /// @param kinds at least one
+    /// @param kinds must not be empty
     public static Plan of(long seed, Set<FaultKind> kinds) {
         return new Plan(seed, kinds);
     }
@@ -78,8 +79,9 @@ public final class Plan {
         var together = new ArrayList<FaultKind>();
         taking.draw(luck.nextDouble() < TWO_TAKE ? 2 : 1, together);
         disturbing.draw(1 + luck.nextInt(DISTURB_MAX), together);
-        // A follower that lags when its leader ends must not lead: links fail before processes as
-        // often as after them. Only what wants the cluster whole always comes first.
+        // Network faults start before process faults as often as after them, to test that a
+        // follower that lags when its leader stops is not elected. Only a fault that needs a
+        // healthy cluster always starts first.
         Collections.shuffle(together, luck);
         together.sort((one, other) ->
                 Boolean.compare(other.wantsAllProcesses(), one.wantsAllProcesses()));

@@ -2,11 +2,12 @@ package io.moldau.chaos.fault;
 
 import java.util.Locale;
 
-/// One fault of a plan.
+/// One fault of an episode.
 ///
-/// @param afterMs since its episode began
-/// @param lastsMs from when it is done until it is undone
-/// @param luck decides what the plan leaves open, such as which bytes
+/// @param afterMs the delay from the start of the episode
+/// @param lastsMs the time from injecting the fault until reverting it
+/// @param luck the seed for the choices that are made at injection time, such as which bytes to
+///     corrupt
 public record PlannedFault(FaultKind kind, Aim aim, long afterMs, long lastsMs, long luck) {
     @Override
     public String toString() {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// What is done to processes by signals.
+/// Injects process faults: kills, pauses and restarts.
 final class ProcessHarm {
     private static final Duration IN_SYNC_WITHIN = Duration.ofSeconds(60);
     private static final int CLOCK_OFF_MS_MAX = 600_000;
@@ -18,12 +18,12 @@ final class ProcessHarm {
         void run(Set<Integer> ids) throws Exception;
     }
 
-    /// Does something to those who are aimed at and whom nobody else is busy with.
+    /// Runs an action on the target nodes that no other fault is using.
     private static void onFree(Strike strike, Work work) throws Exception {
         var scene = strike.scene();
         var ids = scene.take(scene.aimed(strike.fault().aim(), strike.luck()));
         if (ids.isEmpty()) {
-            throw new Skipped("another fault has the node already");
+            throw new Skipped("the node is in use by another fault");
         }
         try {
             strike.begin(Strike.nodes(ids) + role(strike.fault().aim()));
@@ -60,7 +60,8 @@ final class ProcessHarm {
         onFree(strike, ids -> away(strike, ids, id -> stop(strike, id)));
     }
 
-    /// A node that others cannot relieve may take its time; that is worth a word, not a failure.
+    /// Stops a node with SIGTERM. Controlled shutdown may time out if no other node can take over
+    /// leadership, so an error is only added to the report and does not fail the run.
     private static void stop(Strike strike, int id) {
         try {
             strike.scene().nodes().stop(id);
@@ -109,11 +110,11 @@ final class ProcessHarm {
             nodes.start(id);
         }
         if (!strike.scene().eye().awaitWhole(IN_SYNC_WITHIN)) {
-            strike.say("not in sync %s s after node %s".formatted(IN_SYNC_WITHIN.toSeconds(), id));
+            strike.say("replicas not in sync %s s after restarting node %s".formatted(IN_SYNC_WITHIN.toSeconds(), id));
         }
     }
 
-    /// The clock is right again after another restart.
+    /// Restarts the nodes with a skewed clock, and restarts them again to revert the fault.
     static void clock(Strike strike) throws Exception {
         var own = strike.scene().own();
         onFree(
@@ -121,7 +122,7 @@ final class ProcessHarm {
                 ids -> {
                     long sign = strike.luck().nextBoolean() ? 1 : -1;
                     long offMs = sign * (1_000 + strike.luck().nextInt(CLOCK_OFF_MS_MAX));
-                    strike.say("off by %s s".formatted(offMs / 1000));
+                    strike.say("clock skewed by %s s".formatted(offMs / 1000));
                     var wrong = "-Dmoldau.clock.offset.ms=" + offMs;
                     for (var options : List.of(wrong, "")) {
                         for (int id : ids) {

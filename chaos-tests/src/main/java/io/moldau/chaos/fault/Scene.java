@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Where faults are done: the nodes, who is busy with which of them, and whether it is over. Any
-/// thread.
+/// The state that all faults of a run share: the cluster, the nodes that active faults have
+/// reserved, and the stop signal. Thread-safe.
 public final class Scene {
     private final Nodes nodes;
     private final Optional<OwnNodes> own;
@@ -28,12 +28,12 @@ public final class Scene {
     private final CountDownLatch over = new CountDownLatch(1);
     private final Set<Integer> taken = new HashSet<>();
 
-    /// What faults may do to clients.
+    /// The faults that can be injected into clients.
     @FunctionalInterface
     public interface Clients {
-        /// Ends one client without a word.
+        /// Crashes one client without a clean shutdown.
         ///
-        /// @return which; empty when none could be
+        /// @return the name of the client, or an empty string if there is none
         String crashOne(long luck);
     }
 
@@ -49,11 +49,11 @@ public final class Scene {
         return nodes;
     }
 
-    /// The cluster where it is our own.
+    /// Returns the cluster if the harness started it.
     ///
-    /// @throws Skipped it is not
+    /// @throws Skipped if the cluster is external
     OwnNodes own() {
-        return own.orElseThrow(() -> new Skipped("the cluster is not ours"));
+        return own.orElseThrow(() -> new Skipped("not supported on an external cluster"));
     }
 
     ClusterEye eye() {
@@ -68,7 +68,7 @@ public final class Scene {
         return clients;
     }
 
-    /// The run ends: whoever holds a fault undoes it at once.
+    /// Signals the end of the run. Active faults are reverted immediately.
     public void end() {
         over.countDown();
     }
@@ -77,12 +77,12 @@ public final class Scene {
         return over.getCount() == 0;
     }
 
-    /// Returns after `ms`, or as soon as the run ends.
+    /// Waits for `ms` milliseconds or until the run ends.
     public void hold(long ms) throws InterruptedException {
         var _ = over.await(ms, TimeUnit.MILLISECONDS);
     }
 
-    /// Who the aim means now, in ascending order; at least one.
+    /// Resolves a target to the ids of at least one node, in ascending order.
     Set<Integer> aimed(Aim aim, Random luck) {
         var ids = new ArrayList<>(nodes.ids());
         Collections.shuffle(ids, luck);
@@ -112,7 +112,8 @@ public final class Scene {
         return led.isEmpty() ? Optional.empty() : Optional.of(led.get(luck.nextInt(led.size())));
     }
 
-    /// Takes those of `wanted` that no other fault has, until they are given back.
+    /// Reserves and returns the nodes in `wanted` that no other fault has reserved. The caller must
+    /// pass them to [#giveBack].
     Set<Integer> take(Collection<Integer> wanted) {
         synchronized (taken) {
             var free = new TreeSet<>(wanted);

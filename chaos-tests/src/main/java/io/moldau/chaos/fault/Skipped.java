@@ -1,6 +1,6 @@
 package io.moldau.chaos.fault;
 
-/// A fault that could not be done here and now. The message says why.
+/// Thrown if the preconditions of a fault are not met. The message gives the reason.
 final class Skipped extends RuntimeException {
     Skipped(String why) {
         super(why);

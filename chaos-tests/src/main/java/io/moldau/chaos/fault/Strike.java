@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 
-/// One fault of a plan while it is done. Belongs to the thread that does it.
+/// The state of a [PlannedFault] while it is being injected. Confined to the injecting thread.
 final class Strike {
     private final PlannedFault fault;
     private final Scene scene;
@@ -17,7 +17,7 @@ final class Strike {
     private String target = "";
     private long beganNanos = -1;
 
-    /// Hears of a fault when it begins.
+    /// Is notified when the fault starts.
     @FunctionalInterface
     interface Witness {
         void began(FaultKind kind, String target);
@@ -42,19 +42,19 @@ final class Strike {
         return luck;
     }
 
-    /// From now on it counts as done.
+    /// Marks the start of the fault. From this point on it counts as injected.
     void begin(String whom) {
         target = whom;
         beganNanos = scene.clock().nanos();
         witness.began(fault.kind(), whom);
     }
 
-    /// Lets it last.
+    /// Waits for the planned duration of the fault, or until the run ends.
     void hold() throws InterruptedException {
         scene.hold(fault.lastsMs());
     }
 
-    /// Something that the report should have.
+    /// Adds a detail to the fault's entry in the report.
     void say(String sentence) {
         said.add(sentence);
     }

@@ -1,12 +1,12 @@
-/// What is done to a cluster of real processes: which harm, to whom, when, and how it is undone.
+/// Fault injection for a cluster of real processes: the fault kinds, the schedule that is generated
+/// from a seed, and the code that injects and reverts each kind.
 ///
-/// What lives here: the kinds of faults, the plan that a seed makes of them, and for each kind the
-/// code that does it. What it may touch: `chaos.run` and `chaos.proxy` for processes and links,
-/// Kafka's admin client, and files of nodes that are stopped. Who calls it: the run.
+/// The injectors use `chaos.run` for processes, `chaos.proxy` for the network, Kafka's admin
+/// client, and the files of stopped nodes.
 ///
-/// The plan keeps to what is promised: at most one node's disk is damaged, only while every
-/// partition has all its replicas and earlier damage has been found, and nothing else is done to
-/// processes until it is whole again.
+/// The schedule stays within the broker's fault model. It corrupts the disk of at most one node,
+/// and only if all replicas are in sync and all earlier corruption has been detected. No other
+/// process fault runs until the cluster has recovered.
 @NullMarked
 package io.moldau.chaos.fault;
 

@@ -11,8 +11,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/// The check that decides whether a batch may enter a log. What it lets in, Kafka's own reader must
-/// be able to read.
+/// Fuzzes the validator that decides whether a batch may be appended to a log. Kafka's own reader
+/// must be able to read every batch that it accepts.
 final class BatchTarget implements FuzzTarget {
     private static final int RECORDS_MAX = 30;
     private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -49,7 +49,8 @@ final class BatchTarget implements FuzzTarget {
         return bytes;
     }
 
-    /// Most of the time the checksum is made to fit again: it hides everything behind it.
+    /// Usually recomputes the CRC after the mutation, because a CRC mismatch would prevent all
+    /// later checks from running.
     @Override
     public byte[] mutated(byte[] input, Random random) {
         var bytes = Mutations.broken(input, random);
@@ -73,13 +74,14 @@ final class BatchTarget implements FuzzTarget {
                 return "codec %s, %s: %s"
                         .formatted(codec, fault.error(), template(fault.message()));
             }
-            return "codec %s, let in with %s records".formatted(codec, sizeOf(readable(batch)));
+            return "codec %s, accepted with %s records".formatted(codec, sizeOf(readable(batch)));
         } catch (RuntimeException | Error e) {
-            throw new BrokenByInput("the check of a batch fails", e);
+            throw new BrokenByInput("batch validation threw an exception or accepted an unreadable batch", e);
         }
     }
 
-    /// Without its numbers a sentence is the same whenever the same thing is wrong.
+    /// Replaces the numbers in an error message, so that errors of the same kind have the same
+    /// text.
     private static String template(String message) {
         return message.replaceAll("\\b[0-9a-f]{8}\\b|-?\\d+", "#");
     }
@@ -96,14 +98,14 @@ final class BatchTarget implements FuzzTarget {
                     long delta = records.next().offset() - kafkas.baseOffset();
                     if (delta != count++) {
                         throw new IllegalStateException(
-                                "record %s is at offset %s".formatted(count - 1, delta));
+                                "record %s has offset delta %s".formatted(count - 1, delta));
                     }
                 }
             }
         }
         if (count != BatchLayout.recordCount(batch, 0)) {
             throw new IllegalStateException(
-                    "%s records where %s were promised"
+                    "the batch has %s records, but its header declares %s"
                             .formatted(count, BatchLayout.recordCount(batch, 0)));
         }
         return count;

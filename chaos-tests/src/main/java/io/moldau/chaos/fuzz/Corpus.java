@@ -12,7 +12,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/// Inputs that each reached a behaviour first, in a folder that outlives the run.
+/// The inputs that were the first to trigger each behaviour, stored in a directory that persists
+/// across runs.
 final class Corpus {
     private final Path folder;
     private final List<byte[]> inputs = new ArrayList<>();
@@ -22,7 +23,7 @@ final class Corpus {
         this.folder = folder;
     }
 
-    /// The corpus in `folder`, which is made when it is not there.
+    /// Opens the corpus in `folder`, and creates the directory if necessary.
     static Corpus open(Path folder) {
         try {
             Files.createDirectories(folder);
@@ -32,7 +33,8 @@ final class Corpus {
         }
     }
 
-    /// What the folder holds, to be run once more: what an input reaches may have changed.
+    /// Returns the stored inputs. They must be run again, because the behaviour that an input
+    /// triggers may have changed.
     List<byte[]> stored() {
         try (var files = Files.list(folder)) {
             var stored = new ArrayList<byte[]>();
@@ -45,9 +47,9 @@ final class Corpus {
         }
     }
 
-    /// Keeps an input if nothing before it behaved like this.
+    /// Adds an input if no earlier input triggered the same behaviour.
     ///
-    /// @return whether it is new
+    /// @return true if the input was added
     boolean offer(byte[] input, String behaviour) {
         if (!behaviours.add(behaviour)) {
             return false;
@@ -57,7 +59,7 @@ final class Corpus {
         return true;
     }
 
-    /// Keeps an input that broke something, beside the others.
+    /// Saves an input that caused a failure in the corpus directory.
     Path keepCrash(byte[] input) {
         var file = folder.resolve("crash-" + nameOf(input));
         write(file, input);
@@ -82,7 +84,8 @@ final class Corpus {
         return inputs.isEmpty();
     }
 
-    /// One of them; the later ones more often, since they reached what is harder to reach.
+    /// Returns a random input. Later inputs are preferred, because they triggered behaviours that
+    /// are harder to reach.
     byte[] pick(Random random) {
         int one = random.nextInt(inputs.size());
         int other = random.nextInt(inputs.size());

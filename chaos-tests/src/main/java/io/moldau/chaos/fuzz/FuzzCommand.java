@@ -15,14 +15,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `moldau chaos fuzz`: hostile input for a while, at the sockets of a broker and at the check of
-/// batches.
+/// `moldau chaos fuzz`: fuzzes the batch validator and the listeners of a broker for a given time.
 @Command(
         name = "fuzz",
         mixinStandardHelpOptions = true,
         description = {
-            "Throws broken requests, logins and batches at a broker of its own.",
-            "Inputs that reach new behaviour are kept and built upon."
+            "Starts a broker and fuzzes it with malformed requests, handshakes and record batches.",
+            "Inputs that trigger new behaviour are saved and mutated further."
         })
 public final class FuzzCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -33,25 +32,25 @@ public final class FuzzCommand implements Callable<Integer> {
             names = "--minutes",
             paramLabel = "M",
             defaultValue = "1",
-            description = "How long; by default a minute.")
+            description = "Duration in minutes (default: 1).")
     private double minutes;
 
     @Option(
             names = "--corpus",
             paramLabel = "DIR",
-            description = "Where inputs are kept from run to run; by default nowhere.")
+            description = "Directory that keeps the inputs between runs (default: they are not kept).")
     private Path corpus;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
-            description = "Decides the inputs, as far as time and the corpus let it.")
+            description = "Seed for generating inputs. They also depend on the duration and the corpus.")
     private Long seed;
 
     @Override
     public Integer call() throws IOException {
         if (System.getProperty("moldau.log.level") == null) {
-            Logging.setLevels("error"); // Each input is worth a warning, and there are many.
+            Logging.setLevels("error"); // Most inputs would log a warning.
         }
         var out = spec.commandLine().getOut();
         long used = seed != null ? seed : System.nanoTime() >>> 16;
@@ -77,7 +76,7 @@ public final class FuzzCommand implements Callable<Integer> {
         }
     }
 
-    /// @return how many faults were found
+    /// @return the number of failures found
     private static int fuzz(FuzzTarget target, Path kept, long seed, long nanos, PrintWriter out) {
         var fuzzing = new Fuzzing(target, Corpus.open(kept.resolve(target.name())), seed);
         long began = System.nanoTime();
@@ -103,7 +102,7 @@ public final class FuzzCommand implements Callable<Integer> {
         return broken.isPresent() ? 1 : 0;
     }
 
-    /// An input that broke something outlives the run.
+    /// Deletes the directory unless it contains an input that caused a failure.
     private static void deleteUnlessNeeded(Path folder) {
         try (var files = Files.walk(folder)) {
             var all = files.sorted(Comparator.reverseOrder()).toList();

@@ -2,28 +2,29 @@ package io.moldau.chaos.fuzz;
 
 import java.util.Random;
 
-/// What input is thrown at. Used by one thread.
+/// A component that the fuzzer tests. Not thread-safe.
 interface FuzzTarget extends AutoCloseable {
-    /// As its folder in the corpus is called.
+    /// Returns the name of the target, which is also the name of its corpus directory.
     String name();
 
-    /// An input that would be right as it is, or nearly.
+    /// Generates a valid or almost valid input.
     byte[] fresh(Random random);
 
-    /// Makes an input wrong in a way that this target does not see at a glance; most inputs go
-    /// through [Mutations] alone.
+    /// Mutates an input with [Mutations]. A target may then repair lengths or checksums, so that
+    /// its first check does not reject the input.
     byte[] mutated(byte[] input, Random random);
 
-    /// Throws an input at it.
+    /// Runs the target with one input.
     ///
-    /// @return what it did, in few words that are the same for what is the same behaviour
-    /// @throws BrokenByInput it did what nothing that comes from outside may make it do
+    /// @return a short description of the behaviour, which is equal for inputs with equivalent
+    ///     behaviour
+    /// @throws BrokenByInput if the target did something that no external input may cause
     String run(byte[] input);
 
     @Override
     void close();
 
-    /// A fault that was found.
+    /// Thrown if an input exposes a bug in the target.
     final class BrokenByInput extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/// Throws inputs at one target until the time is over or something breaks.
+/// Runs inputs against one target until the deadline or the first failure.
 final class Fuzzing {
     private final FuzzTarget target;
     private final Corpus corpus;
@@ -22,14 +22,14 @@ final class Fuzzing {
         this.random = new Random(seed);
     }
 
-    /// What broke, and the file that breaks it again.
+    /// A failure, and the file with the input that reproduces it.
     record Broken(String message, Path file, Throwable cause) {}
 
-    /// Runs what the corpus holds, then new inputs.
+    /// Runs the stored corpus, and then new inputs.
     ///
-    /// @param endNanos of the machine's clock
-    /// @param inputsMax at most so many new ones
-    /// @return what broke, empty when nothing did
+    /// @param endNanos the deadline, in terms of [System#nanoTime()]
+    /// @param inputsMax the maximum number of new inputs
+    /// @return the first failure, or empty if there was none
     Optional<Broken> run(long endNanos, long inputsMax) {
         for (var stored : corpus.stored()) {
             var broken = run(stored);
@@ -74,7 +74,7 @@ final class Fuzzing {
         return inputs;
     }
 
-    /// Behaviours that the corpus did not reach before.
+    /// Returns the number of behaviours that the stored corpus did not trigger.
     int learned() {
         return learned;
     }
@@ -83,7 +83,7 @@ final class Fuzzing {
         return corpus.size();
     }
 
-    /// Answers that say no more than that something went wrong, and how often.
+    /// Returns the behaviours with `UNKNOWN_SERVER_ERROR`, and how often each occurred.
     Map<String, Integer> surprises() {
         return surprises;
     }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
 
-/// The first words of somebody who wants to be let in, right or nearly.
+/// Generates valid or almost valid opening bytes for listeners that require a handshake.
 final class Greetings {
     static final String USER = "shop";
     static final String PASSWORD = "secret";
@@ -41,8 +41,9 @@ final class Greetings {
         this.requests = new RandomRequests(random);
     }
 
-    /// To a listener with SASL: a mechanism, tokens with or without a request around them, and what
-    /// one may ask only afterwards.
+    /// Generates input for a SASL listener: a SaslHandshake request, tokens that are either raw or
+    /// wrapped in SaslAuthenticate requests, and requests that are only allowed after
+    /// authentication.
     byte[] login() {
         var said = new ByteArrayOutputStream();
         boolean bare = random.nextBoolean();
@@ -88,7 +89,7 @@ final class Greetings {
         said.writeBytes(frame);
     }
 
-    /// To a listener with TLS: what Java's own client says.
+    /// Generates input for a TLS listener: the ClientHello of the JDK's TLS client.
     byte[] tls() {
         try {
             var engine = SSLContext.getDefault().createSSLEngine();
@@ -99,11 +100,12 @@ final class Greetings {
             hello.get(bytes);
             return bytes;
         } catch (NoSuchAlgorithmException | SSLException impossible) {
-            throw new IllegalStateException(impossible); // It only speaks, and to nobody.
+            throw new IllegalStateException(impossible); // The engine does no I/O.
         }
     }
 
-    /// To the port between nodes: a proof of a secret, or none.
+    /// Generates input for the inter-node port: a cluster secret handshake with a random proof, or
+    /// a plain HTTP/2 preface.
     byte[] node() {
         if (random.nextInt(4) == 0) {
             return "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -17,8 +17,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 
-/// The doors of a broker at which one has to say who one is. Whatever is said there, it ends, and
-/// others are served.
+/// Fuzzes the listeners of a broker that require a handshake: SASL, TLS and the inter-node port. No
+/// input may prevent the broker from serving other clients.
 final class HandshakeTarget implements FuzzTarget {
     private static final int ANSWER_TIMEOUT_MS = 40;
     private static final int ANSWER_BYTES_MAX = 4_096;
@@ -26,7 +26,7 @@ final class HandshakeTarget implements FuzzTarget {
     private static final int ALERT = 21;
     private static final int ALERT_REASON_AT = 6;
 
-    /// Which of them an input is for, is its first byte.
+    /// The listener that an input is sent to. The first byte of the input selects it.
     private enum Door {
         LOGIN(0),
         TLS(1),
@@ -59,9 +59,9 @@ final class HandshakeTarget implements FuzzTarget {
                         nodesPort);
     }
 
-    /// Starts a broker of one node.
+    /// Starts a single-node broker.
     ///
-    /// @param folder for its data and its certificate
+    /// @param folder the directory for its data and its certificate
     static HandshakeTarget start(Path folder) throws IOException {
         Files.createDirectories(folder);
         int nodesPort = FreePorts.next();
@@ -128,13 +128,13 @@ final class HandshakeTarget implements FuzzTarget {
             socket.shutdownOutput();
             return door + ": " + told(door, socket.getInputStream().readNBytes(ANSWER_BYTES_MAX));
         } catch (SocketTimeoutException e) {
-            return door + ": waits";
+            return door + ": timeout";
         } catch (IOException e) {
             return door + ": closed";
         }
     }
 
-    /// What kind of answer it is.
+    /// Classifies a response.
     private static String told(Door door, byte[] answer) {
         if (answer.length <= ALERT_REASON_AT) {
             return "nothing";
@@ -142,11 +142,12 @@ final class HandshakeTarget implements FuzzTarget {
         return switch (door) {
             case LOGIN -> frames(answer);
             case TLS -> answer[0] == ALERT ? "alert " + answer[ALERT_REASON_AT] : "hello";
-            case NODE -> answer[0] == 'M' ? "greeting" : "farewell";
+            case NODE -> answer[0] == 'M' ? "handshake" : "rejection";
         };
     }
 
-    /// How many answers there are, and how the first ones begin: with an error code, mostly.
+    /// Describes the number of response frames and the first field of the first two, which is
+    /// usually an error code.
     private static String frames(byte[] answer) {
         var rest = ByteBuffer.wrap(answer);
         var told = new StringBuilder();
@@ -154,7 +155,7 @@ final class HandshakeTarget implements FuzzTarget {
         while (rest.remaining() > Integer.BYTES) {
             int length = rest.getInt();
             if (length < 0) {
-                throw new BrokenByInput("an answer of %s bytes".formatted(length), null);
+                throw new BrokenByInput("invalid response size %s".formatted(length), null);
             }
             if (count++ < 2
                     && length >= Integer.BYTES + Short.BYTES

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
 
-/// Ways to break a stretch of bytes.
+/// Random mutations of a byte array.
 final class Mutations {
     private static final int[] LIES = {
         Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 0, 1, 1_000_001, 0x00ff_ffff, 10_001
@@ -14,7 +14,7 @@ final class Mutations {
 
     private Mutations() {}
 
-    /// A copy, with one to three things wrong.
+    /// Returns a copy with one to three mutations.
     static byte[] broken(byte[] input, Random random) {
         var bytes = input.clone();
         for (int i = 1 + random.nextInt(3); i > 0; i--) {
@@ -43,7 +43,7 @@ final class Mutations {
         return bytes;
     }
 
-    /// Somewhere stands a count or a length that promises the world.
+    /// Writes a boundary value at a random position, where it may be read as a count or a length.
     private static byte[] withLie(byte[] bytes, Random random) {
         int lie = LIES[random.nextInt(LIES.length)];
         if (bytes.length < Integer.BYTES) {

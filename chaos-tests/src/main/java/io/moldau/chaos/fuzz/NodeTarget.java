@@ -24,14 +24,15 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/// A whole broker behind its socket: frames, decoder, handlers, log, groups and quorum. It may
-/// answer, wait or close the connection; it may not stop serving others.
+/// Fuzzes a complete broker through its socket: framing, decoding, handlers, log, groups and
+/// quorum. The broker may respond, wait or close the connection, but it must continue to serve
+/// other clients.
 final class NodeTarget implements FuzzTarget {
     private static final int ANSWER_TIMEOUT_MS = 40;
     private static final int CONNECT_TIMEOUT_MS = 5_000;
     private static final int HEADER_BYTES = 8;
 
-    /// A connection is shared by many inputs, until one of them has it closed.
+    /// The number of inputs between two checks that the broker still serves other clients.
     private static final int PROBED_EVERY = 200;
 
     private final BrokerNode node;
@@ -45,7 +46,7 @@ final class NodeTarget implements FuzzTarget {
         port = node.listeners().getFirst().port();
     }
 
-    /// Starts a broker of one node.
+    /// Starts a single-node broker.
     static NodeTarget start(Path data) {
         var settings =
                 Map.of(
@@ -68,7 +69,8 @@ final class NodeTarget implements FuzzTarget {
         return framed(new RandomRequests(random).next());
     }
 
-    /// The length in front fits most of the time: it hides everything behind it.
+    /// Usually corrects the size prefix after the mutation, because a wrong size would prevent the
+    /// request from being decoded.
     @Override
     public byte[] mutated(byte[] input, Random random) {
         var bytes = Mutations.broken(input, random);
@@ -95,18 +97,18 @@ final class NodeTarget implements FuzzTarget {
             socket.getOutputStream().write(input);
             return asked(input) + ": " + answer(input);
         } catch (SocketTimeoutException e) {
-            disconnect(); // It waits: for the rest of a frame, or for a time that was asked for.
-            return asked(input) + ": waits";
+            disconnect(); // The broker waits for more bytes or for a requested timeout.
+            return asked(input) + ": timeout";
         } catch (IOException e) {
             disconnect();
             return asked(input) + ": closed";
         }
     }
 
-    /// Others are still served, by the first listener.
+    /// Checks that the broker still serves clients on its first listener.
     static void probe(BrokerNode node) {
         if (node.failure().isDone()) {
-            throw new BrokenByInput("the broker gave up: " + node.failure().join(), null);
+            throw new BrokenByInput("the broker stopped with a fatal error: " + node.failure().join(), null);
         }
         var probe = new Probe("127.0.0.1", node.listeners().getFirst().port());
         for (int i = 0; i < 5; i++) {
@@ -114,7 +116,7 @@ final class NodeTarget implements FuzzTarget {
                 return;
             }
         }
-        throw new BrokenByInput("the broker does not serve any more", null);
+        throw new BrokenByInput("the broker no longer responds", null);
     }
 
     private void connect() throws IOException {
@@ -141,14 +143,14 @@ final class NodeTarget implements FuzzTarget {
     private String answer(byte[] input) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > 1 << 26) {
-            throw new BrokenByInput("an answer of %s bytes".formatted(length), null);
+            throw new BrokenByInput("invalid response size %s".formatted(length), null);
         }
         var content = new byte[length];
         in.readFully(content);
         return told(input, ByteBuffer.wrap(content));
     }
 
-    /// The error codes in it: what a client would see.
+    /// Parses a response as a client would, and returns its error codes.
     private static String told(byte[] input, ByteBuffer answer) {
         var key = ApiKeys.forId(ByteBuffer.wrap(input).getShort(Integer.BYTES));
         short version = ByteBuffer.wrap(input).getShort(Integer.BYTES + Short.BYTES);
@@ -158,10 +160,11 @@ final class NodeTarget implements FuzzTarget {
             response = AbstractResponse.parseResponse(key, new ByteBufferAccessor(answer), version);
         } catch (RuntimeException e) {
             if (!key.isVersionSupported(version)) {
-                return "told the versions"; // In the one form that every client can read.
+                // The broker sent an ApiVersions v0 response, which every client can parse.
+                return "supported versions";
             }
             throw new BrokenByInput(
-                    "an answer to %s v%s that no client can read".formatted(key, version), e);
+                    "cannot parse the response to %s v%s".formatted(key, version), e);
         }
         return errors(response);
     }
@@ -170,26 +173,27 @@ final class NodeTarget implements FuzzTarget {
         try {
             return new TreeSet<>(response.errorCounts().keySet()).toString();
         } catch (IllegalStateException e) {
-            return "the same thing twice"; // As it was asked; Kafka's class cannot count that.
+            // The response repeats duplicates from the request, on which Kafka's errorCounts fails.
+            return "duplicate entries";
         }
     }
 
     private static String asked(byte[] input) {
         if (input.length < HEADER_BYTES) {
-            return "less than a header";
+            return "incomplete header";
         }
         short id = ByteBuffer.wrap(input).getShort(Integer.BYTES);
         short version = ByteBuffer.wrap(input).getShort(Integer.BYTES + Short.BYTES);
         return ApiKeys.hasId(id)
                 ? "%s v%s".formatted(ApiKeys.forId(id), known(ApiKeys.forId(id), version))
-                : "no key";
+                : "unknown API key";
     }
 
     private static String known(ApiKeys key, short version) {
         return key.isVersionSupported(version) ? Short.toString(version) : "unknown";
     }
 
-    /// Whether this behaviour means that something in a handler went wrong that nobody thought of.
+    /// Returns true if the behaviour indicates an unhandled error in a request handler.
     static boolean isSurprise(String behaviour) {
         return behaviour.contains(Errors.UNKNOWN_SERVER_ERROR.name());
     }

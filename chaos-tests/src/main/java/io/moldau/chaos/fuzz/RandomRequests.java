@@ -19,8 +19,8 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/// Requests of every API key and version, made from the schemas that Kafka's classes carry, with
-/// names that are there often enough to get past the first question.
+/// Generates requests of every API key and version from Kafka's schemas. Strings come from a small
+/// set, so that requests often refer to existing resources and pass the first validation.
 final class RandomRequests {
     private static final List<String> TEXTS =
             List.of(
@@ -51,7 +51,7 @@ final class RandomRequests {
         this.random = random;
     }
 
-    /// A frame without its length.
+    /// Returns a request without its size prefix.
     byte[] next() {
         var key = keys.get(random.nextInt(keys.size()));
         short version = (short) random.nextInt(key.oldestVersion(), key.latestVersion(true) + 1);

@@ -13,9 +13,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.Locale;
 
-/// A key, and a certificate that it signs itself, for a broker that is only tried.
+/// Generates a private key and a self-signed certificate for a test broker.
 ///
-/// Source: RFC 5280, section 4.1; of what may be left out nothing is there.
+/// See RFC 5280, section 4.1. All optional fields are omitted.
 public final class SelfSigned {
     private static final int SEQUENCE = 0x30;
     private static final int SET = 0x31;
@@ -33,7 +33,7 @@ public final class SelfSigned {
 
     private SelfSigned() {}
 
-    /// Both, in PEM.
+    /// Returns the key and the certificate in PEM format.
     public static String pem() {
         try {
             var generator = KeyPairGenerator.getInstance("EC");
@@ -71,7 +71,7 @@ public final class SelfSigned {
             return pem("PRIVATE KEY", keys.getPrivate().getEncoded())
                     + pem("CERTIFICATE", certificate);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // Every Java has these algorithms.
+            throw new IllegalStateException(impossible); // Every JDK has these algorithms.
         }
     }
 
@@ -83,7 +83,8 @@ public final class SelfSigned {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /// One value of ASN.1, with its length in the form that takes any of ours.
+    /// Encodes one ASN.1 value. The length is in the short form or the two-byte long form, which
+    /// suffices for this certificate.
     private static byte[] der(int tag, byte[]... parts) {
         int length = 0;
         for (var part : parts) {

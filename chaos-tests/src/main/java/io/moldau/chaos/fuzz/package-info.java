@@ -1,9 +1,9 @@
-/// Hostile input: broken frames at a broker's socket, broken logins at its doors, broken batches at
-/// the validator, kept when they reach behaviour that nothing before them did.
+/// Fuzzing, and `moldau chaos fuzz`. It sends malformed requests and handshakes to a broker's
+/// listeners, and malformed record batches to the batch validator. An input that triggers a new
+/// behaviour is added to a persistent corpus.
 ///
-/// What lives here: generators, mutations, a corpus that grows, and `moldau chaos fuzz`. What it
-/// may touch: one broker in this process, over its socket; the batch validator; Kafka's own classes
-/// for what clients send and read.
+/// The broker under test runs in this process and is reached over loopback sockets. Kafka's own
+/// classes generate the valid inputs and parse the responses.
 @NullMarked
 package io.moldau.chaos.fuzz;
 

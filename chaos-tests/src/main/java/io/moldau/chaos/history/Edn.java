@@ -8,14 +8,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Any EDN value as Java has it: `Long`, `Double`, `Boolean`, `String`, [Keyword], `List` (lists
-/// and vectors), `Map`, `Set`, and null for `nil`. Tags are passed over, symbols are strings.
+/// Parses and prints EDN values. They map to `Long`, `Double`, `Boolean`, `String`, [Keyword],
+/// `List` (lists and vectors), `Map`, `Set`, and null for `nil`. Tags are ignored, and symbols
+/// become strings.
 public final class Edn {
     private Edn() {}
 
-    /// A name such as `:kill`.
+    /// An EDN keyword, such as `:kill`.
     ///
-    /// @param name without the colon
+    /// @param name the name without the colon
     public record Keyword(String name) {
         @Override
         public String toString() {
@@ -23,12 +24,12 @@ public final class Edn {
         }
     }
 
-    /// @throws IllegalArgumentException it is not EDN; the message says where
+    /// @throws IllegalArgumentException if the text is not valid EDN; the message has the column
     public static Object parse(String text) {
         var cursor = new EdnCursor(text);
         var value = read(cursor);
         if (cursor.peek() != EdnCursor.END) {
-            throw cursor.broken("the end");
+            throw cursor.broken("the end of the input");
         }
         return value;
     }
@@ -94,7 +95,7 @@ public final class Edn {
         return set;
     }
 
-    /// Prints what [#parse(String)] reads.
+    /// Prints a value in the form that [#parse(String)] accepts.
     public static void print(StringBuilder out, Object value) {
         switch (value) {
             case null -> out.append("nil");

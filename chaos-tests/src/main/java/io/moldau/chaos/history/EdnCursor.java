@@ -2,7 +2,8 @@ package io.moldau.chaos.history;
 
 import org.jspecify.annotations.Nullable;
 
-/// A place in a line of EDN. Every question first passes over blanks and commas.
+/// A position in a line of EDN. Methods that look for the next token first skip whitespace and
+/// commas.
 final class EdnCursor {
     static final char END = '\0';
 
@@ -13,7 +14,7 @@ final class EdnCursor {
         this.text = text;
     }
 
-    /// The next character, [#END] behind the last.
+    /// Returns the next character, or [#END] at the end of the line.
     char peek() {
         while (at < text.length() && isBlank(text.charAt(at))) {
             at++;
@@ -21,7 +22,7 @@ final class EdnCursor {
         return at < text.length() ? text.charAt(at) : END;
     }
 
-    /// Passes over `c` if it comes next.
+    /// Consumes `c` if it is the next character.
     boolean eat(char c) {
         if (peek() != c) {
             return false;
@@ -44,7 +45,7 @@ final class EdnCursor {
         return isDigit(c);
     }
 
-    /// An integer; Clojure's mark of a big one is passed over.
+    /// Reads an integer. Clojure's `N` suffix for big integers is ignored.
     long integer() {
         if (!atNumber()) {
             throw broken("an integer");
@@ -53,12 +54,12 @@ final class EdnCursor {
         if (negative || text.charAt(at) == '+') {
             at++;
         }
-        long negated = 0; // Counted below zero, where there is room for one more.
+        long negated = 0; // Accumulated as a negative number, so that Long.MIN_VALUE fits.
         int began = at;
         while (at < text.length() && isDigit(text.charAt(at))) {
             negated = negated * 10 - (text.charAt(at++) - '0');
             if (negated > 0 || at - began > 19) {
-                throw broken("an integer of 64 bits");
+                throw broken("a 64-bit integer");
             }
         }
         if (at < text.length() && text.charAt(at) == 'N') {
@@ -67,7 +68,7 @@ final class EdnCursor {
         return negative ? negated : -negated;
     }
 
-    /// A `Long`, or a `Double` where it is no integer.
+    /// Reads a `Long`, or a `Double` if the number is not an integer.
     Object number() {
         int began = at;
         int end = at;
@@ -94,7 +95,7 @@ final class EdnCursor {
         }
     }
 
-    /// A keyword's name, without its colon.
+    /// Reads a keyword and returns its name without the colon.
     String keyword() {
         expect(':');
         return symbol();
@@ -144,7 +145,7 @@ final class EdnCursor {
     private IllegalArgumentException broken(String expected, @Nullable Throwable cause) {
         var near = text.substring(Math.min(at, text.length()), Math.min(at + 20, text.length()));
         return new IllegalArgumentException(
-                "column %s: expected %s, there is '%s'".formatted(at + 1, expected, near), cause);
+                "column %s: expected %s, found '%s'".formatted(at + 1, expected, near), cause);
     }
 
     private static boolean isBlank(char c) {

@@ -6,14 +6,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/// Reads a history line by line; no more than one of them is in memory. Empty lines and comments
-/// (`;`) are passed over.
+/// Reads a history with only one line in memory at a time. Empty lines and comments (`;`) are
+/// skipped.
 public final class HistoryReader {
     private HistoryReader() {}
 
-    /// Gives every operation of `file` to `reader`, in the file's order.
+    /// Passes every operation in `file` to `reader`, in file order.
     ///
-    /// @throws IllegalArgumentException a line is no operation; the message says which, and why
+    /// @throws IllegalArgumentException if a line is not a valid operation; the message has the
+    ///     line number and the reason
     public static void read(Path file, Consumer<Operation> reader) {
         try (var in = TextFile.lines(file)) {
             long number = 0;
@@ -28,9 +29,9 @@ public final class HistoryReader {
         }
     }
 
-    /// One line.
+    /// Parses one line.
     ///
-    /// @throws IllegalArgumentException it is no operation
+    /// @throws IllegalArgumentException if it is not a valid operation
     public static Operation parse(String line) {
         return OperationParser.parse(line);
     }
@@ -38,7 +39,7 @@ public final class HistoryReader {
     private static Operation parse(String line, Path file, long number) {
         if (line.indexOf('\ufffd') >= 0) {
             throw new IllegalArgumentException(
-                    "%s, line %s: this is no text in UTF-8; save the file as that"
+                    "%s, line %s: invalid UTF-8; save the file with UTF-8 encoding"
                             .formatted(file, number));
         }
         try {
@@ -49,7 +50,7 @@ public final class HistoryReader {
         }
     }
 
-    /// A history without indexes is numbered by its lines, from 0.
+    /// Gives an operation without an index its zero-based line number.
     private static Operation numbered(Operation op, long number) {
         return op.index() >= 0
                 ? op

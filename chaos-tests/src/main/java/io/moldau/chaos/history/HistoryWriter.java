@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/// Writes a history as it happens. Any thread may call: a line's place and time are given together,
-/// so the file is in the order of both.
+/// Writes a history during a run. Thread-safe: the index and the timestamp of a line are assigned
+/// atomically, so the file is ordered by both.
 ///
-/// What is written reaches the file when the buffer is full or at [#close()].
+/// Lines are flushed when the buffer is full and by [#close()].
 public final class HistoryWriter implements AutoCloseable {
     private static final int BUFFER_CHARS = 1 << 16;
 
@@ -29,9 +29,9 @@ public final class HistoryWriter implements AutoCloseable {
         this.nanos = nanos;
     }
 
-    /// Begins a history; a file that is there is replaced.
+    /// Creates a history file, replacing an existing one.
     ///
-    /// @param nanos the run's clock
+    /// @param nanos the clock of the run
     public static HistoryWriter open(Path file, LongSupplier nanos) {
         try {
             var writer = Files.newBufferedWriter(file, StandardCharsets.UTF_8);
@@ -41,26 +41,26 @@ public final class HistoryWriter implements AutoCloseable {
         }
     }
 
-    /// A process number that nobody has had.
+    /// Returns an unused process number.
     public int newProcess() {
         return nextProcess.getAndIncrement();
     }
 
-    /// Notes that something begins. Called before it does.
+    /// Records an invocation. Must be called before the operation starts.
     ///
-    /// @return the line's time
+    /// @return the timestamp of the line
     public long invoke(int process, String f, Value value) {
         return write(process, Stage.INVOKE, f, value, Notes.NONE);
     }
 
-    /// Notes how it ended. Called after it did.
+    /// Records a completion. Must be called after the operation has ended.
     ///
-    /// @return the line's time
+    /// @return the timestamp of the line
     public long complete(int process, Stage type, String f, Value value, Notes notes) {
         return write(process, type, f, value, notes);
     }
 
-    /// Notes that the process's client vanished without a word.
+    /// Records that the client of a process crashed.
     public void crash(int process, Notes notes) {
         invoke(process, "crash", new Value.None());
         complete(process, Stage.INFO, "crash", new Value.None(), notes);
@@ -72,7 +72,7 @@ public final class HistoryWriter implements AutoCloseable {
         return append(body.append('\n'));
     }
 
-    /// Writes something for people: a comment, which readers pass over.
+    /// Writes a comment line, which parsers skip.
     public synchronized void note(String text) {
         if (closed) {
             return;
@@ -87,7 +87,7 @@ public final class HistoryWriter implements AutoCloseable {
     private synchronized long append(CharSequence body) {
         long now = nanos.getAsLong();
         if (closed) {
-            return now; // A client that was given up may come back late; nobody waits for it.
+            return now; // An abandoned client may complete after the run.
         }
         head.setLength(0);
         OperationText.head(head, nextIndex++, now);
@@ -99,7 +99,7 @@ public final class HistoryWriter implements AutoCloseable {
         return now;
     }
 
-    /// How many lines there are.
+    /// Returns the number of operations written.
     public synchronized long size() {
         return nextIndex;
     }

@@ -2,12 +2,14 @@ package io.moldau.chaos.history;
 
 import java.util.List;
 
-/// What a line may say beyond the format. Checkers that do not know these pass over them.
+/// Optional fields of an operation that extend Jepsen's format. Other checkers ignore them.
 ///
-/// @param group `:group`, the consumer group that a process belongs to; empty when none
-/// @param rebalances `:rebalance-log`, what a poll gave and took before it got records
-/// @param commits `:committed`, positions that the coordinator acknowledged before the line
-/// @param error `:error`, what the client said; empty when nothing
+/// @param group `:group`, the consumer group of the process, or an empty string
+/// @param rebalances `:rebalance-log`, the partitions that were assigned and revoked during a poll,
+///     before it returned records
+/// @param commits `:committed`, the offsets that the coordinator acknowledged before the line was
+///     written
+/// @param error `:error`, the error that the client reported, or an empty string
 public record Notes(String group, List<Rebalance> rebalances, List<Commit> commits, String error) {
     public static final Notes NONE = new Notes("", List.of(), List.of(), "");
 
@@ -24,15 +26,15 @@ public record Notes(String group, List<Rebalance> rebalances, List<Commit> commi
         return new Notes("", List.of(), List.of(), error);
     }
 
-    /// Partitions that came or went.
+    /// An assignment or a revocation of partitions.
     ///
-    /// @param timeNanos when the client was told; -1 where the line does not say
+    /// @param timeNanos when the client was notified, or -1 if the line has no time
     public record Rebalance(boolean assigned, long timeNanos, List<Long> keys) {
         public Rebalance {
             keys = List.copyOf(keys);
         }
     }
 
-    /// Records of `key` below `offset` are dealt with.
+    /// A committed offset: the group has processed the records of `key` below `offset`.
     public record Commit(long key, long offset) {}
 }

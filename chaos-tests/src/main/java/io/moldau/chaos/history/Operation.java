@@ -3,29 +3,30 @@ package io.moldau.chaos.history;
 import java.util.List;
 import java.util.Locale;
 
-/// One line of a history: that a client began something, or how it ended.
+/// One line of a history: the invocation or the completion of an operation.
 ///
-/// @param index its place in the history, from 0; -1 where the line does not say
-/// @param timeNanos since the run's beginning; -1 where the line does not say
-/// @param process who; [#NEMESIS] for whoever does the faults
-/// @param f what: `send`, `poll`, `txn`, `assign`, `subscribe`, `crash`; metadata operations and
-///   faults have names of their own
-/// @param notes what only this project's clients write down
+/// @param index the zero-based position in the history, or -1 if the line has none
+/// @param timeNanos the time since the start of the run, or -1 if the line has none
+/// @param process the client's process number, or [#NEMESIS] for a fault
+/// @param f the function: `send`, `poll`, `txn`, `assign`, `subscribe` or `crash`; metadata
+///     operations and faults have their own names
+/// @param notes the fields that only this project's clients write
 public record Operation(
         long index, long timeNanos, int process, Stage type, String f, Value value, Notes notes) {
     public static final int NEMESIS = -1;
 
     public enum Stage {
-        /// It begins.
+        /// The operation starts.
         INVOKE,
-        /// Done.
+        /// The operation succeeded.
         OK,
-        /// Certainly not done.
+        /// The operation definitely had no effect.
         FAIL,
-        /// Done or not, now or later. The process is never heard of again.
+        /// The outcome is unknown: the operation may take effect at any time, or never. The process
+        /// number is not used again.
         INFO;
 
-        /// As a history names it.
+        /// Returns the name that is used in a history.
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -35,7 +36,7 @@ public record Operation(
         return process >= 0;
     }
 
-    /// What was sent and polled; empty where it is about something else.
+    /// Returns the sends and polls of this operation, or nothing if it has another kind of value.
     public Iterable<Mop> mops() {
         return value instanceof Value.Mops(var mops) ? mops : List.of();
     }

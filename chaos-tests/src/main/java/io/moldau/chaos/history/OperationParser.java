@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// One line of a history, in whatever order its writer put the parts. One instance reads one line.
+/// Parses one line of a history, with its fields in any order. An instance parses one line.
 ///
-/// Records take a short way, since they are nearly all of a history; all else goes by [Edn].
+/// Sends and polls make up almost all of a history, so they have a fast path. All other values are
+/// parsed by [Edn].
 final class OperationParser {
     private static final long UNKNOWN = -1;
 
@@ -36,7 +37,8 @@ final class OperationParser {
         cursor = new EdnCursor(line);
     }
 
-    /// @throws IllegalArgumentException it is no operation; the message says what is wrong
+    /// @throws IllegalArgumentException if the line is not a valid operation; the message gives the
+    ///     reason
     static Operation parse(String line) {
         var parser = new OperationParser(line);
         parser.read();
@@ -45,7 +47,7 @@ final class OperationParser {
 
     private void read() {
         if (cursor.eat('#')) {
-            cursor.symbol(); // A tagged map is a map.
+            cursor.symbol(); // Skip the tag of a tagged map.
         }
         cursor.expect('{');
         while (!cursor.eat('}')) {
@@ -62,18 +64,18 @@ final class OperationParser {
                 case "rebalance-log" -> rebalances = rebalances(Edn.read(cursor));
                 case "error" -> error = error(Edn.read(cursor));
                 default -> {
-                    var _ = Edn.read(cursor); // Others may write down what they like.
+                    var _ = Edn.read(cursor); // Ignore the fields of other tools.
                 }
             }
         }
         if (cursor.peek() != EdnCursor.END) {
-            throw cursor.broken("the end");
+            throw cursor.broken("the end of the line");
         }
     }
 
     private Operation operation() {
         if (type == null || f == null) {
-            throw new IllegalArgumentException("an operation has a :type and an :f");
+            throw new IllegalArgumentException("an operation must have a :type and an :f");
         }
         boolean bare =
                 group.isEmpty() && rebalances.isEmpty() && commits.isEmpty() && error.isEmpty();
@@ -95,7 +97,7 @@ final class OperationParser {
             case "ok" -> Operation.Stage.OK;
             case "fail" -> Operation.Stage.FAIL;
             case "info" -> Operation.Stage.INFO;
-            default -> throw cursor.broken("a type before");
+            default -> throw cursor.broken(":invoke, :ok, :fail or :info before this column");
         };
     }
 
@@ -148,7 +150,7 @@ final class OperationParser {
                 switch (name) {
                     case "send" -> send();
                     case "poll" -> poll();
-                    default -> throw cursor.broken("send or poll before");
+                    default -> throw cursor.broken(":send or :poll before this column");
                 };
         cursor.expect(']');
         return mop;
@@ -168,7 +170,7 @@ final class OperationParser {
 
     private long nothing() {
         if (!cursor.symbol().equals("nil")) {
-            throw cursor.broken("an offset or nil before");
+            throw cursor.broken("an offset or nil before this column");
         }
         return UNKNOWN;
     }

@@ -8,7 +8,7 @@ import io.moldau.chaos.history.Mop.Sent;
 import io.moldau.chaos.history.Notes.Rebalance;
 import java.util.List;
 
-/// Operations as lines.
+/// Formats operations as history lines.
 final class OperationText {
     private OperationText() {}
 
@@ -19,7 +19,8 @@ final class OperationText {
         return out.toString();
     }
 
-    /// What is known only at the moment of writing. [#body] goes on from there.
+    /// Appends the start of a line, with the fields that are assigned when it is written. [#body]
+    /// appends the rest.
     static void head(StringBuilder out, long index, long timeNanos) {
         out.append("{:index ").append(index).append(", :time ").append(timeNanos);
     }

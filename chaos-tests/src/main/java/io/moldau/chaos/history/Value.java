@@ -2,26 +2,26 @@ package io.moldau.chaos.history;
 
 import java.util.List;
 
-/// What an operation is about.
+/// The `:value` field of an operation.
 public sealed interface Value {
-    /// Records.
+    /// Sends and polls.
     record Mops(List<Mop> mops) implements Value {
         public Mops {
             mops = List.copyOf(mops);
         }
     }
 
-    /// Partitions: those that a consumer asks for.
+    /// The partitions of an `assign` or `subscribe` operation.
     record Keys(List<Long> keys) implements Value {
         public Keys {
             keys = List.copyOf(keys);
         }
     }
 
-    /// Nothing: `nil`.
+    /// No value: `nil`.
     record None() implements Value {}
 
-    /// Anything else, as [Edn] reads it; never null.
+    /// Any other value, as parsed by [Edn]; never null.
     record Other(Object edn) implements Value {}
 
     static Value of(Mop... mops) {

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A listening socket that is open, shut, or stuck: then who knocks gets no answer at all, as when
-/// the way to the door is cut.
+/// A listening socket that is open, closed or blocked. While it is blocked, connection attempts
+/// time out as they do in a network partition.
 ///
-/// The kernel answers knocks by itself as long as it has room to keep them. A stuck door is one
-/// whose room our own knocks take up.
+/// The kernel completes TCP handshakes on its own while the accept backlog has space. To block the
+/// listener, this class stops accepting and fills the backlog with its own filler connections.
 final class Door {
     private static final Logger LOGGER = LoggerFactory.getLogger(Door.class);
     private static final int ROOM = 4;
@@ -40,7 +40,8 @@ final class Door {
     private final Set<SocketAddress> knockers = ConcurrentHashMap.newKeySet();
     private @Nullable Acceptor acceptor;
 
-    /// Somebody was taken in, and waits until the door is no longer stuck.
+    /// True while the acceptor thread holds an accepted connection and waits for the listener to be
+    /// unblocked.
     private boolean isHeld;
 
     private volatile boolean isStuck;
@@ -60,7 +61,7 @@ final class Door {
         }
     }
 
-    /// Whoever knocks is refused.
+    /// Closes the socket, so that connection attempts are refused.
     void shut() {
         Acceptor last;
         lock.lock();
@@ -76,9 +77,10 @@ final class Door {
         }
     }
 
-    /// The socket that listens, and the thread that waits on it.
+    /// The listening socket and the thread that accepts on it.
     private record Acceptor(ServerSocket socket, Thread thread) {
-        /// The kernel listens for as long as somebody waits.
+        /// Also joins the thread, because the kernel keeps listening while a thread is blocked in
+        /// `accept`.
         void end() {
             try {
                 socket.close();
@@ -91,7 +93,7 @@ final class Door {
         }
     }
 
-    /// Whoever knocks hears nothing.
+    /// Blocks the listener, so that connection attempts time out.
     void stick() {
         lock.lock();
         try {
@@ -127,8 +129,9 @@ final class Door {
     }
 
     private void takeUpRoom() {
-        knock(); // One more is taken in and kept waiting: without it there would be room for
-        // another.
+        knock();
+        // Wait until the acceptor thread holds one connection. If it accepted one later, that would
+        // free a slot in the backlog.
         while (!isHeld) {
             held.awaitUninterruptibly();
         }
@@ -137,10 +140,10 @@ final class Door {
                 return;
             }
         }
-        throw new IllegalStateException("a door with room for %s does not fill".formatted(ROOM));
+        throw new IllegalStateException("failed to fill an accept backlog of size %s".formatted(ROOM));
     }
 
-    /// Whether there was room.
+    /// Opens a filler connection. Returns false if the backlog is full.
     private boolean knock() {
         var knock = new Socket();
         knocks.add(knock);
@@ -161,15 +164,15 @@ final class Door {
             try {
                 var visitor = socket.accept();
                 if (knockers.remove(visitor.getRemoteSocketAddress())) {
-                    awaitUnstuck(); // One of ours: the room is full without it.
+                    awaitUnstuck(); // A filler connection, which is not forwarded.
                     Link.closeQuietly(visitor, false);
                 } else {
                     awaitUnstuck();
                     visitors.accept(visitor);
                 }
             } catch (IOException refused) {
-                LOGGER.atDebug().setCause(refused).log("no visitor");
-                LockSupport.parkNanos(PAUSE_NANOS); // Shut, or out of descriptors.
+                LOGGER.atDebug().setCause(refused).log("failed to accept a connection");
+                LockSupport.parkNanos(PAUSE_NANOS); // Closed, or out of file descriptors.
             }
         }
     }

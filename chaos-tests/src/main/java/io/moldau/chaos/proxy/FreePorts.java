@@ -5,22 +5,23 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Ports for servers that are started a moment later, or again after they were killed.
+/// Allocates ports for servers that start a moment later, or that restart after being killed.
 ///
-/// None of those that the system gives away by itself, 32768 and up on Linux: one of them may
-/// become the near end of anybody's connection before its server has it. From any thread.
+/// The ports are below the ephemeral range (32768 and up on Linux), because an ephemeral port could
+/// become the local port of any connection before the server binds it. Thread-safe.
 public final class FreePorts {
     private static final int FROM = 23_000;
     private static final int COUNT = 9_000;
 
-    /// Begins anywhere, so that two processes seldom choose the same; goes on from there, so that
-    /// one process does not.
+    /// Starts at a random value, so that two processes rarely choose the same port, and increments,
+    /// so that one process does not.
     private static final AtomicInteger NEXT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
 
     private FreePorts() {}
 
-    /// One that is free at every address of this machine and was not given for 9,000 calls.
+    /// Returns a port that is free on all local addresses. A port repeats only after the whole
+    /// range of 9,000 has been tried.
     public static int next() {
         int port;
         do {
@@ -29,7 +30,7 @@ public final class FreePorts {
         return port;
     }
 
-    /// Whether nobody listens on it, at any address.
+    /// Returns true if no socket listens on the port on any address.
     public static boolean isFree(int port) {
         try (var socket = new ServerSocket(port)) {
             return socket.isBound();

@@ -1,13 +1,13 @@
 package io.moldau.chaos.proxy;
 
-/// What is wrong with a link, seen from the node that dials.
+/// The faults of a link. Directions are relative to the connecting node.
 ///
-/// @param forwardCut what the one who dials says does not arrive, until the cut is mended
-/// @param backwardCut what is answered does not arrive, until the cut is mended
-/// @param swallows connections are taken and bytes are read, and nothing comes of them
-/// @param delayMs how much later everything arrives
-/// @param jitterMs up to how much later still, each time another
-/// @param bytesPerSecond in each direction; 0 for as many as can be
+/// @param forwardCut data from the connecting node is held back until the impairment is removed
+/// @param backwardCut data to the connecting node is held back until the impairment is removed
+/// @param swallows connections are accepted, and all data is discarded
+/// @param delayMs the added latency
+/// @param jitterMs the maximum random latency on top of `delayMs`
+/// @param bytesPerSecond the bandwidth in each direction, or 0 for no limit
 public record Impairment(
         boolean forwardCut,
         boolean backwardCut,
@@ -29,7 +29,7 @@ public record Impairment(
         return new Impairment(false, false, false, 0, 0, bytesPerSecond);
     }
 
-    /// Both at once.
+    /// Combines two impairments.
     public Impairment and(Impairment other) {
         return new Impairment(
                 forwardCut || other.forwardCut,
@@ -44,7 +44,7 @@ public record Impairment(
         return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
     }
 
-    /// A handshake needs both ways.
+    /// A TCP handshake needs both directions.
     boolean allowsConnecting() {
         return !forwardCut && !backwardCut;
     }

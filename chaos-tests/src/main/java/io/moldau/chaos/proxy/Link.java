@@ -13,11 +13,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A proxy between one node that dials and another one that is dialled.
+/// A TCP proxy for the connections from one node to another.
 ///
-/// It behaves as the way to the target would: where no process listens on the target's port, none
-/// listens here; where the way is cut, a handshake gets no answer, and what was under way arrives
-/// when the cut is mended. Any thread.
+/// It behaves like a direct route to the target. If no process listens on the target's port, the
+/// proxy refuses connections too. During a partition, connection attempts time out, and data in
+/// flight is delivered after the partition heals. Thread-safe.
 public final class Link implements AutoCloseable {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int DIAL_TIMEOUT_MS = 10_000;
@@ -38,8 +38,8 @@ public final class Link implements AutoCloseable {
         this.door = new Door(listen, this::visited);
     }
 
-    /// @param listen where the node that dials believes the target to be
-    /// @throws UncheckedIOException the address cannot be listened on
+    /// @param listen the address that the connecting node uses for the target
+    /// @throws UncheckedIOException if the address cannot be bound
     public static Link open(InetSocketAddress listen, InetSocketAddress target) {
         var link = new Link(listen, target);
         link.settle();
@@ -47,14 +47,15 @@ public final class Link implements AutoCloseable {
         return link;
     }
 
-    /// What is wrong with it as long as the answer is not closed; several add up.
+    /// Applies an impairment until the returned handle is closed. Concurrent impairments are
+    /// combined.
     public Hold impose(Impairment impairment) {
         traffic.impose(impairment);
         settle();
         return () -> lift(impairment);
     }
 
-    /// A fault that lasts until it is closed.
+    /// Removes an impairment when it is closed.
     public interface Hold extends AutoCloseable {
         @Override
         void close();
@@ -71,9 +72,9 @@ public final class Link implements AutoCloseable {
         settle();
     }
 
-    /// Breaks every connection.
+    /// Resets every connection.
     ///
-    /// @return how many there were
+    /// @return the number of connections that were reset
     public int reset() {
         var broken = Set.copyOf(relays);
         broken.forEach(Relay::breakOff);
@@ -93,9 +94,10 @@ public final class Link implements AutoCloseable {
         traffic.stir();
     }
 
-    // ---- the door, as the target's own would be ----
+    // ---- mirroring the state of the target's listener ----
 
-    /// Dials the target, and shuts the door where nobody listens.
+    /// Connects to the target, and closes the proxy's listener if the target refuses the
+    /// connection.
     void lookAtTarget() {
         if (!closed && traffic.now().allowsConnecting()) {
             targetGone = !isThere();
@@ -110,7 +112,7 @@ public final class Link implements AutoCloseable {
         } catch (ConnectException refused) {
             return false;
         } catch (IOException silent) {
-            return true; // Somebody is there who does not answer.
+            return true; // The target is listening but does not respond.
         }
     }
 
@@ -176,7 +178,7 @@ public final class Link implements AutoCloseable {
                 socket.setSoLinger(true, 0);
             }
         } catch (IOException alreadyBroken) {
-            LOGGER.atDebug().setCause(alreadyBroken).log("socket was closed already");
+            LOGGER.atDebug().setCause(alreadyBroken).log("failed to close socket");
         }
     }
 

@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The network between a cluster's nodes: a [Link] for each direction of each pair.
+/// The network between the nodes of a cluster, with one [Link] for each ordered pair of nodes.
 ///
-/// Nodes call each other by name, and every node has a hosts file of its own, so each dials another
-/// proxy for the same name: node 1 takes `node-2` for 127.77.1.2, and node 3 for 127.77.3.2. All of
-/// 127.0.0.0/8 is this machine, on Linux.
+/// Nodes address each other by host name, and each node has its own hosts file, so the same name
+/// resolves to a different proxy on each node: `node-2` is 127.77.1.2 on node 1 and 127.77.3.2 on
+/// node 3. On Linux, all of 127.0.0.0/8 is loopback.
 public final class Network implements AutoCloseable {
     private static final String LINKS = "127.77.";
     private static final String HOME = "127.0.0.1";
@@ -29,15 +29,16 @@ public final class Network implements AutoCloseable {
     private final Map<Integer, Integer> ports;
     private final Map<Pair, Link> links = new HashMap<>();
 
-    /// @param source the node that dials
+    /// @param source the connecting node
     private record Pair(int source, int target) {}
 
     private Network(Map<Integer, Integer> ports) {
         this.ports = new TreeMap<>(ports);
     }
 
-    /// @param ports of each node for the others, by its id
-    /// @throws UncheckedIOException this machine has no such loopback addresses, or a port is taken
+    /// @param ports the inter-node port of each node, by node id
+    /// @throws UncheckedIOException if these loopback addresses are not available or a port is in
+    ///     use
     public static Network between(Map<Integer, Integer> ports) {
         var network = new Network(ports);
         try {
@@ -66,17 +67,17 @@ public final class Network implements AutoCloseable {
         return LINKS + source + "." + target;
     }
 
-    /// What the node is called by the others.
+    /// Returns the host name that other nodes use for a node.
     public static String name(int id) {
         return "node-" + id;
     }
 
-    /// Where the others reach it, as each of them is told.
+    /// Returns the inter-node address of a node, which is the same string on all nodes.
     public String address(int id) {
         return name(id) + ":" + ports.get(id);
     }
 
-    /// Writes what `source` believes of the others' names.
+    /// Writes the hosts file of node `source`.
     public void writeHosts(int source, Path file) {
         var lines = new ArrayList<String>();
         lines.add(HOME + " " + name(source) + " localhost");
@@ -103,7 +104,8 @@ public final class Network implements AutoCloseable {
         return ports.keySet().stream().filter(other -> other != id).toList();
     }
 
-    /// Nothing that `from` says reaches `to`, whoever dialled; what `to` says arrives.
+    /// Blocks all data from `from` to `to`, regardless of which node opened the connection. Data in
+    /// the opposite direction is delivered.
     public Hold cutOneWay(int from, int to) {
         return all(
                 List.of(
@@ -111,13 +113,14 @@ public final class Network implements AutoCloseable {
                         link(to, from).impose(Impairment.BACKWARD_CUT)));
     }
 
-    /// Whatever is wrong is wrong for connections of either to the other.
+    /// Applies an impairment to the connections between two nodes, regardless of which node opened
+    /// them.
     public Hold between(int one, int other, Impairment impairment) {
         return all(
                 List.of(link(one, other).impose(impairment), link(other, one).impose(impairment)));
     }
 
-    /// Whatever is wrong is wrong between each of `group` and each node outside of it.
+    /// Applies an impairment between each node in `group` and each node outside it.
     public Hold around(Set<Integer> group, Impairment impairment) {
         var outside = ports.keySet().stream().filter(id -> !group.contains(id)).toList();
         return all(
@@ -127,9 +130,9 @@ public final class Network implements AutoCloseable {
                         .collect(Collectors.toList()));
     }
 
-    /// Breaks every connection between `id` and the others.
+    /// Resets every connection between node `id` and the other nodes.
     ///
-    /// @return how many there were
+    /// @return the number of connections that were reset
     public int reset(int id) {
         return others(id).stream()
                 .mapToInt(other -> link(id, other).reset() + link(other, id).reset())

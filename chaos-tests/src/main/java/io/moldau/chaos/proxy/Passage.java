@@ -9,15 +9,16 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// One way of one connection: a thread reads, another one writes what may pass.
+/// One direction of a proxied connection. One thread reads from the source, and another writes to
+/// the destination when the [Traffic] permits it.
 ///
-/// Between them lies what a network would have under way, so an end of the connection, too, arrives
-/// only after what was said before it.
+/// The queue between them models data in flight. EOF and resets pass through the same queue, so
+/// they arrive after the data that preceded them.
 final class Passage {
     private static final int CHUNK_BYTES = 32 * 1024;
     private static final int CHUNKS_UNDER_WAY = 128;
 
-    /// How soon a thread that waits for the other one sees that the connection is over.
+    /// The interval at which a blocked thread checks whether the connection is closed.
     private static final long LOOK_MS = 500;
 
     private final Traffic traffic;
@@ -30,10 +31,10 @@ final class Passage {
     private sealed interface Piece {
         record Bytes(ByteBuffer bytes, long dueNanos) implements Piece {}
 
-        /// The end of what one side had to say.
+        /// The sender closed its side of the connection.
         record End(long dueNanos) implements Piece {}
 
-        /// The connection broke.
+        /// The connection was reset.
         record Broken(long dueNanos) implements Piece {}
     }
 
@@ -94,7 +95,7 @@ final class Passage {
         while (relay.isAlive()) {
             switch (underWay.poll(LOOK_MS, TimeUnit.MILLISECONDS)) {
                 case null -> {
-                    // Nothing for a while; the connection may be over.
+                    // Timed out; check whether the connection is still open.
                 }
                 case Piece.Bytes(var bytes, long dueNanos) -> pass(bytes, dueNanos, out);
                 case Piece.End(long dueNanos) -> {

@@ -5,7 +5,7 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One connection through a link: the socket of the node that dialled, and the one to its target.
+/// One connection through a [Link]: the socket of the connecting node and the socket to the target.
 final class Relay {
     private final Link link;
     private final Socket source;
@@ -13,7 +13,8 @@ final class Relay {
     private final AtomicBoolean alive = new AtomicBoolean(true);
     private final AtomicInteger ends = new AtomicInteger();
 
-    /// Something of it was swallowed: what comes after that would make no sense.
+    /// True once data has been discarded. The rest of the stream would be corrupt, so it is
+    /// discarded too.
     private volatile boolean tainted;
 
     Relay(Link link, Socket source, Socket target) {
@@ -31,7 +32,7 @@ final class Relay {
         return alive.get();
     }
 
-    /// Whether what may pass now is to vanish.
+    /// Returns true if data must be discarded instead of forwarded.
     boolean swallows() {
         tainted |= link.swallows();
         return tainted;
@@ -45,15 +46,16 @@ final class Relay {
         tainted = true;
     }
 
-    /// Nothing more comes this way: before the other side learns of it, the link looks whether the
-    /// target's process is there at all.
+    /// Called when reading in one direction ends. If the target ended it, the link probes the
+    /// target before the EOF or reset is forwarded, so that a reconnect to a dead process is
+    /// refused.
     void hasEnded(Way way) {
         if (way == Way.BACKWARD && isAlive()) {
             link.lookAtTarget();
         }
     }
 
-    /// Passes the end of one way on.
+    /// Forwards the EOF of one direction.
     void endOf(Way way, Socket to) throws IOException {
         if (!swallows()) {
             to.shutdownOutput();
@@ -63,7 +65,7 @@ final class Relay {
         }
     }
 
-    /// Both sides learn at once that the connection broke.
+    /// Resets both sockets immediately.
     void breakOff() {
         close(true);
     }

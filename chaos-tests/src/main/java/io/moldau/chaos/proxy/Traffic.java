@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// What is wrong with a link just now, and the waiting that comes of it. Any thread.
+/// Holds the current impairments of a link, and delays or blocks data accordingly. Thread-safe.
 final class Traffic {
     private static final int SLICES_PER_S = 20;
     private static final int LEAST_SLICE_BYTES = 64;
@@ -28,7 +28,7 @@ final class Traffic {
         change(() -> imposed.add(impairment));
     }
 
-    /// Takes back one [#impose] of the same.
+    /// Removes one impairment that was added by [#impose].
     void lift(Impairment impairment) {
         change(() -> imposed.remove(impairment));
     }
@@ -45,7 +45,7 @@ final class Traffic {
         }
     }
 
-    /// Lets those who wait look again.
+    /// Wakes the waiting threads, so that they check their conditions again.
     void stir() {
         lock.lock();
         try {
@@ -55,7 +55,7 @@ final class Traffic {
         }
     }
 
-    /// How many bytes may go in one piece: a narrow way lets through little at a time.
+    /// Returns the maximum size of one write. A throttled link forwards data in small slices.
     int atOnce() {
         long rate = now.bytesPerSecond();
         return rate == 0
@@ -63,7 +63,7 @@ final class Traffic {
                 : Math.clamp(rate / SLICES_PER_S, LEAST_SLICE_BYTES, Integer.MAX_VALUE);
     }
 
-    /// When what is read now may arrive at the earliest.
+    /// Returns the earliest delivery time of data that is read now.
     long dueNanos() {
         var present = now;
         long delayMs = present.delayMs();
@@ -73,11 +73,13 @@ final class Traffic {
         return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs);
     }
 
-    /// Returns when `bytes` that are due may pass, or when the one who asks is no more.
+    /// Blocks until `bytes` bytes may be forwarded and `dueNanos` has passed, or until the
+    /// connection is closed.
     void awaitPassage(Way way, int bytes, long dueNanos, Alive asker) throws InterruptedException {
         lock.lock();
         try {
-            // Its time is taken only once; whoever comes behind waits for the rest of it.
+            // Bandwidth is reserved only once. Later callers wait until this reservation has
+            // elapsed.
             long slotNanos = 0;
             while (asker.isAlive()) {
                 if (now.cuts(way)) {
@@ -100,7 +102,7 @@ final class Traffic {
         }
     }
 
-    /// Whether somebody still wants what he waits for.
+    /// Reports whether the connection of a waiting thread is still open.
     @FunctionalInterface
     interface Alive {
         boolean isAlive();

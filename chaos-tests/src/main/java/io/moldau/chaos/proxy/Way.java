@@ -1,9 +1,9 @@
 package io.moldau.chaos.proxy;
 
-/// Which way bytes go on a connection.
+/// The direction of data on a proxied connection.
 enum Way {
-    /// From the node that dialled.
+    /// From the connecting node to the target.
     FORWARD,
-    /// To it.
+    /// From the target to the connecting node.
     BACKWARD
 }

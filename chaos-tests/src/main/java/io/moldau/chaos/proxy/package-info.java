@@ -1,8 +1,7 @@
-/// The network between the nodes of a cluster, in the hands of whoever wants to harm it.
+/// TCP proxies between the nodes of a cluster, for injecting network faults.
 ///
-/// What lives here: one proxy for each direction of each pair of nodes, and what may be wrong with
-/// it. What it may touch: sockets. It knows nothing of what is said over them. Who calls it: the
-/// cluster that is started behind it, and the faults.
+/// There is one proxy for each ordered pair of nodes. The proxies forward bytes and do not parse
+/// any protocol.
 @NullMarked
 package io.moldau.chaos.proxy;
 

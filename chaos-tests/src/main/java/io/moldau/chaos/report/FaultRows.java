@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A row for each kind of fault; a fault is a bar as long as it took.
+/// Draws one row per fault kind, with a bar for the duration of each fault.
 final class FaultRows {
     private static final double ROW = 17;
     private static final double HEAD = 26;
@@ -24,7 +24,7 @@ final class FaultRows {
         return HEAD + ROW * Math.max(1, byKind.size()) + 12;
     }
 
-    /// The rows, and a shade of each fault over what is drawn above them.
+    /// Draws the rows, and shades the interval of each fault in the charts above them.
     void draw(Svg svg, double top, double shadeTop) {
         svg.text(0, top + 14, "start", "title", "faults");
         double y = top + HEAD - 6;

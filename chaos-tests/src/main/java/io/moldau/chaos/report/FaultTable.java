@@ -9,14 +9,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// How often each kind of fault struck whom, and how long it took to recover.
+/// Summarizes each fault kind: its count, its targets and its recovery times.
 final class FaultTable {
     private static final int TARGETS_SHOWN = 6;
 
     private FaultTable() {}
 
-    /// @param targets whom it struck, and how often each
-    /// @param recovered whether anything recovered from it, so that the times mean something
+    /// @param targets the targets, each with its count
+    /// @param recovered true if the cluster recovered from at least one fault of this kind;
+    ///     otherwise the recovery times are undefined
     record Row(
             String kind,
             String targets,

@@ -2,7 +2,7 @@ package io.moldau.chaos.report;
 
 import java.util.Locale;
 
-/// Text as a page has it.
+/// Formats text, counts and times for the report.
 final class Html {
     private static final long MILLI = 1_000_000L;
     private static final long SECOND = 1_000_000_000L;
@@ -17,12 +17,12 @@ final class Html {
                 .replace("\"", "&quot;");
     }
 
-    /// A count with thin spaces between thousands.
+    /// Formats a count with narrow spaces as thousands separators.
     static String count(long count) {
         return String.format(Locale.ROOT, "%,d", count).replace(',', '\u202f');
     }
 
-    /// A time that a person takes in at a glance.
+    /// Formats a duration in a unit that suits its magnitude.
     static String time(long nanos) {
         if (nanos < SECOND) {
             return Math.round((double) nanos / MILLI) + " ms";
@@ -38,7 +38,7 @@ final class Html {
                 Locale.ROOT, "%s h %02d min", nanos / (60 * MINUTE), nanos / MINUTE % 60);
     }
 
-    /// A moment of the run: minutes and seconds since its beginning.
+    /// Formats the time since the start of the run as `m:ss` or `h:mm:ss`.
     static String moment(long nanos) {
         long seconds = nanos / SECOND;
         return seconds < 3600

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// Throughput, latency and lag, one below the other.
+/// Draws the throughput, latency and lag charts, stacked vertically.
 final class LoadCharts {
     private static final double HEIGHT = 96;
     private static final double GAP = 34;
 
-    /// More points than this cannot be told apart.
+    /// More points would not be distinguishable.
     private static final int POINTS_MAX = 700;
 
     private static final double LATENCY_MIN_MS = 0.1;
@@ -23,7 +23,7 @@ final class LoadCharts {
         columns = columnsOf(load, (int) (axis.seconds() / POINTS_MAX) + 1);
     }
 
-    /// Some seconds taken together.
+    /// The aggregate of consecutive one-second samples.
     private record Column(
             double second,
             double acknowledged,
@@ -69,7 +69,7 @@ final class LoadCharts {
     private void throughput(Svg svg, double top) {
         double acknowledged = columns.stream().mapToDouble(Column::acknowledged).max().orElse(0);
         double polled = columns.stream().mapToDouble(Column::polled).max().orElse(0);
-        // The last read is off the chart.
+        // Limit the scale, because the final read is far faster than the workload.
         double scale = nice(Math.clamp(polled, acknowledged, acknowledged * 2.2));
         frame(svg, top, "records/s");
         level(svg, top, 1, Html.count(Math.round(scale)));
@@ -89,7 +89,7 @@ final class LoadCharts {
         svg.path(line(top, c -> c.polled() / scale), "polled");
     }
 
-    /// On a logarithmic scale; a second without an acknowledgement leaves a hole.
+    /// Uses a logarithmic scale. A second without acknowledgements leaves a gap in the line.
     private void latency(Svg svg, double top) {
         double mostMs =
                 Math.max(1_000, columns.stream().mapToDouble(Column::p99Ms).max().orElse(0));
@@ -128,7 +128,7 @@ final class LoadCharts {
         svg.text(TimeAxis.LEFT - 8, y + 4, "end", "", label);
     }
 
-    /// @param part of the height; what is no number is left out
+    /// @param part the value of a column as a fraction of the chart height; NaN leaves a gap
     private String line(double top, ToDoubleFunction<Column> part) {
         var path = new StringBuilder();
         boolean drawing = false;
@@ -147,7 +147,7 @@ final class LoadCharts {
         return path.toString();
     }
 
-    /// The next of 1, 2, 5, 10, … that is not below.
+    /// Rounds up to the next value in the series 1, 2, 5, 10, …
     private static double nice(double value) {
         double step = 1;
         while (step < value) {

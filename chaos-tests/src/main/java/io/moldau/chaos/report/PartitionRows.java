@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A row for each partition, in the colour of its leader and paler where replicas are missing from
-/// the ISR; above them the controller's.
+/// Draws one row per partition in the colour of its leader, paler while the partition is
+/// under-replicated. The first row shows the controller.
 final class PartitionRows {
     private static final double ROW = 12;
     private static final double HEAD = 26;
@@ -33,7 +33,7 @@ final class PartitionRows {
         }
     }
 
-    /// What a row shows from a moment on.
+    /// The state that a row shows from `nanos` until the next change.
     private record Moment(long nanos, int leaderId, boolean whole, String told) {
         private static Moment of(long nanos, PartitionSample partition) {
             return new Moment(
@@ -58,7 +58,7 @@ final class PartitionRows {
         }
     }
 
-    /// `chaos-0-10` comes after `chaos-0-9`.
+    /// Sorts by topic and then numerically by partition, so that `chaos-0-10` follows `chaos-0-9`.
     private static int compare(String one, String other) {
         return Comparator.comparing(PartitionRows::topicOf)
                 .thenComparingInt(PartitionRows::numberOf)
@@ -74,8 +74,8 @@ final class PartitionRows {
         return digits.matches("\\d{1,9}") ? Integer.parseInt(digits) : 0;
     }
 
-    /// The partitions by the history's keys: in the order of topics and numbers. The history counts
-    /// all of them, so there is no telling when some were never sampled.
+    /// Returns the partition names, indexed by history key: sorted by topic and partition. The
+    /// history numbers all partitions, so the indexes are wrong if a partition was never sampled.
     List<String> names() {
         return List.copyOf(rows.keySet());
     }
@@ -104,7 +104,7 @@ final class PartitionRows {
             long until =
                     i + 1 < moments.size() ? moments.get(i + 1).nanos() : samples.getLast().nanos();
             double x = axis.x(moment.nanos());
-            svg.rect(x, y, axis.x(until) - x, ROW - 2, style(moment), told(name, moment));
+            svg.rect(x, y, axis.x(until) - x, ROW - 2, style(moment), tooltip(name, moment));
         }
     }
 
@@ -116,7 +116,7 @@ final class PartitionRows {
         return "n" + colour + (moment.whole() ? "" : " thin");
     }
 
-    private static String told(String name, Moment moment) {
+    private static String tooltip(String name, Moment moment) {
         var what = moment.told().isEmpty() ? "node " + moment.leaderId() : moment.told();
         return "%s %s: %s".formatted(Html.moment(moment.nanos()), name, what);
     }

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// A run on one page, with nothing outside of it: style and pictures are in the file.
+/// Renders a run as one self-contained HTML page, with inline styles and charts.
 public final class ReportPage {
     private static final int WAITS_SHOWN = 12;
 
-    /// Anomalies whose lines are shown at once.
+    /// The number of anomalies whose excerpts are expanded initially.
     private static final int OPENED = 3;
 
     private static final DateTimeFormatter WHEN =
@@ -39,7 +39,7 @@ public final class ReportPage {
         partitions = new PartitionRows(axis, report.cluster());
     }
 
-    /// Writes the page; a file that is there is replaced.
+    /// Writes the page, replacing an existing file.
     public static void write(RunReport report, Path file) {
         try {
             Files.writeString(file, of(report));
@@ -85,11 +85,11 @@ public final class ReportPage {
         if (!report.judgement().anomalies().isEmpty()) {
             long total =
                     report.judgement().counts().values().stream().mapToLong(Long::longValue).sum();
-            return total == 1 ? "A promise was broken" : "Promises were broken";
+            return total == 1 ? "A guarantee was violated" : "Guarantees were violated";
         }
         return report.problems().isEmpty()
-                ? "Nothing that was acknowledged is missing"
-                : "The run did not do what it planned";
+                ? "No acknowledged record is missing"
+                : "The run did not complete as planned";
     }
 
     private void head() {
@@ -128,7 +128,7 @@ public final class ReportPage {
                 judgement.waits().isEmpty()
                         ? "under 0.5 s"
                         : Html.time(judgement.waits().getFirst().nanos()),
-                "longest that a partition took nothing");
+                "longest unavailability of a partition");
         tile(
                 "",
                 Html.time(judgement.recoveryNanos(0.5)),
@@ -136,7 +136,7 @@ public final class ReportPage {
                         .formatted(
                                 Html.time(judgement.recoveryNanos(0.99)),
                                 Html.time(judgement.recoveryNanos(1))));
-        tile("", Html.count(worstLag()), "worst lag of the group");
+        tile("", Html.count(worstLag()), "maximum consumer group lag");
         out.append("</div>\n");
     }
 
@@ -155,11 +155,11 @@ public final class ReportPage {
     }
 
     private void problems() {
-        list("What else went wrong", "problems", report.problems());
+        list("Other problems", "problems", report.problems());
     }
 
     private void skipped() {
-        list("Left out", "", report.facts().skipped());
+        list("Skipped", "", report.facts().skipped());
     }
 
     private void list(String title, String style, List<String> lines) {
@@ -183,7 +183,7 @@ public final class ReportPage {
         new LoadCharts(axis, report.load()).draw(svg, 0);
         partitions.draw(svg, partitionsTop, report.judgement().waits());
 
-        out.append("<h2>What happened</h2>\n<p class=\"soft\">Point at a bar to read what it was.");
+        out.append("<h2>Timeline</h2>\n<p class=\"soft\">Hover over a bar for details.");
         out.append("</p>\n<div class=\"card\">\n");
         out.append(svg.element(TimeAxis.WIDTH, bottom + 24, "Load, faults and leaders over time"));
         out.append("<div class=\"legend\">");
@@ -195,8 +195,8 @@ public final class ReportPage {
         for (int node = 1; node <= Math.min(5, report.facts().nodes()); node++) {
             legend("n" + node, "led by node " + node);
         }
-        legend("none", "no leader, or took no record");
-        out.append("<span>pale: a replica is not in sync</span></div>\n</div>\n");
+        legend("none", "no leader, or unavailable");
+        out.append("<span>pale: under-replicated</span></div>\n</div>\n");
     }
 
     private void legend(String style, String label) {
@@ -245,7 +245,7 @@ public final class ReportPage {
 
     private void faults() {
         out.append(
-                "<h2>Faults</h2>\n<p class=\"soft\">Recovery: from a fault's beginning until every");
+                "<h2>Faults</h2>\n<p class=\"soft\">Recovery is the time from the start of a fault until every");
         out.append(" partition had acknowledged a record that was sent after it.</p>\n");
         out.append("<div class=\"card\"><table>\n<tr><th>kind</th><th>targets</th>");
         out.append("<th class=\"number\">times</th><th class=\"number\">recovery p50</th>");
@@ -268,7 +268,7 @@ public final class ReportPage {
                         .count();
         if (never > 0) {
             out.append("<p class=\"soft\">").append(Html.count(never));
-            out.append(" had no such moment before the clients stopped.</p>\n");
+            out.append(" faults had no recovery before the clients stopped.</p>\n");
         }
     }
 
@@ -296,7 +296,7 @@ public final class ReportPage {
         if (report.judgement().waits().isEmpty()) {
             return;
         }
-        out.append("<h2>Longest waits</h2>\n<div class=\"card\"><table>\n<tr><th>partition</th>");
+        out.append("<h2>Longest unavailability</h2>\n<div class=\"card\"><table>\n<tr><th>partition</th>");
         out.append(
                 "<th class=\"number\">from</th><th class=\"number\">took no record for</th></tr>\n");
         report.judgement().waits().stream()
@@ -318,7 +318,7 @@ public final class ReportPage {
     }
 
     private void replay() {
-        out.append("<h2>Once more</h2>\n<pre class=\"replay\">");
+        out.append("<h2>Replay</h2>\n<pre class=\"replay\">");
         out.append(Html.escaped(report.facts().replay())).append("</pre>\n");
     }
 

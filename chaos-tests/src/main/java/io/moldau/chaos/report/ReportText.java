@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// A run as lines for a terminal: the page's totals, anomalies and replay line.
+/// Formats a run for a terminal: the totals, the anomalies and the replay command.
 public final class ReportText {
     private ReportText() {}
 
@@ -36,10 +36,10 @@ public final class ReportText {
                                         row.targets())));
         lines.addAll(JudgementText.of(report.judgement()));
         lines.add(
-                "worst lag         %s"
+                "max lag           %s"
                         .formatted(
                                 report.load().stream().mapToLong(LoadSample::lag).max().orElse(0)));
-        facts.skipped().forEach(reason -> lines.add("left out          " + reason));
+        facts.skipped().forEach(reason -> lines.add("skipped           " + reason));
         report.problems().forEach(problem -> lines.add("chaos: FAILED  " + problem));
         if (!report.judgement().anomalies().isEmpty()) {
             lines.add("chaos: FAILED  " + report.judgement().counts());

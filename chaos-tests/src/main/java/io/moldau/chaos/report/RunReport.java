@@ -8,13 +8,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// Everything that a report tells.
+/// The data of a report.
 ///
-/// @param faults in the order of their beginnings
-/// @param cluster in the order of time
-/// @param load one for each second
-/// @param judgement of the history, with what was lost and how long clients waited
-/// @param problems why the run did not do what it planned, other than anomalies; empty when it did
+/// @param faults the injected faults, ordered by start time
+/// @param cluster the cluster samples, ordered by time
+/// @param load one sample per second
+/// @param judgement the anomalies and the unavailability in the history
+/// @param problems the reasons other than anomalies why the run failed; empty if it completed as
+///     planned
 public record RunReport(
         Facts facts,
         List<FaultSpan> faults,
@@ -29,17 +30,17 @@ public record RunReport(
         problems = List.copyOf(problems);
     }
 
-    /// Whether nothing was found, and the run did what it planned.
+    /// Returns true if no anomaly was found and the run completed as planned.
     public boolean passed() {
         return judgement.anomalies().isEmpty() && problems.isEmpty();
     }
 
-    /// What was run.
+    /// General information about a run.
     ///
-    /// @param broker such as `Moldau 0.1.0` or `Apache Kafka 4.3.1`
-    /// @param took from the first client's start to the end of the last read
-    /// @param replay the command line that plans the same again
-    /// @param skipped what was asked for and could not be done, each with its reason
+    /// @param broker the broker under test, such as `Moldau 0.1.0` or `Apache Kafka 4.3.1`
+    /// @param took the time from the start of the run to the end of the final read
+    /// @param replay the command line that reproduces the fault schedule
+    /// @param skipped the requested faults and workloads that were skipped, each with its reason
     public record Facts(
             String broker,
             long seed,

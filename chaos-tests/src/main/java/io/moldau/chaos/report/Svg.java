@@ -2,7 +2,7 @@ package io.moldau.chaos.report;
 
 import java.util.Locale;
 
-/// A picture in the making. Texts are escaped here and nowhere else.
+/// Builds an SVG image. It escapes all text, so callers must not.
 final class Svg {
     private final StringBuilder out = new StringBuilder();
 
@@ -41,7 +41,7 @@ final class Svg {
         out.append(Html.escaped(text)).append("</text>\n");
     }
 
-    /// The whole of it, this wide and high in its own units.
+    /// Returns the `svg` element, with a view box of the given size.
     String element(double width, double height, String label) {
         return "<svg viewBox=\"0 0 %s %s\" role=\"img\" aria-label=\"%s\">%n%s</svg>%n"
                 .formatted(number(width), number(height), Html.escaped(label), out);

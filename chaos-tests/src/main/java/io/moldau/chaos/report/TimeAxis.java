@@ -2,9 +2,9 @@ package io.moldau.chaos.report;
 
 import java.util.concurrent.TimeUnit;
 
-/// Where moments of a run lie from left to right.
+/// Maps the time of a run to x coordinates.
 ///
-/// @param lengthNanos of the run; more than none
+/// @param lengthNanos the duration of the run; must be positive
 record TimeAxis(long lengthNanos) {
     static final double LEFT = 132;
     static final double WIDTH = 1180;
@@ -32,7 +32,7 @@ record TimeAxis(long lengthNanos) {
         return TimeUnit.NANOSECONDS.toSeconds(lengthNanos) + 1;
     }
 
-    /// Lines from top to bottom, with their times below.
+    /// Draws the vertical grid lines, with time labels below them.
     void draw(Svg svg, double top, double bottom) {
         int step = stepSeconds();
         for (long second = 0; second <= lengthNanos / 1_000_000_000L; second += step) {

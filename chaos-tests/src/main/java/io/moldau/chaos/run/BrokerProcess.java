@@ -12,12 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// One broker as its own process, on a data folder that outlives it.
+/// A broker in its own process, with a data directory that persists across restarts.
 ///
-/// Only the process that was started here is ever signalled, by its id. Not for use from several
-/// threads at once.
+/// Signals are sent only to the process that this object started, by its PID. Not thread-safe.
 public final class BrokerProcess implements AutoCloseable {
-    /// A machine on which much else runs may take its time.
+    /// Generous, because startup can be slow on a heavily loaded machine.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -31,16 +30,17 @@ public final class BrokerProcess implements AutoCloseable {
         this.launch = launch;
     }
 
-    /// How to start it.
+    /// The parameters for starting a broker.
     ///
-    /// @param executable the `moldau` file
-    /// @param home its folder: `data/`, where `--data` says nothing else, and one log per start
-    /// @param port on 127.0.0.1
-    /// @param arguments more of `moldau start`, such as `--override`, `key=value`
-    /// @param environment on top of this process's own
-    /// @param prefix a command that runs the rest of its line, such as one that lowers a limit
-    ///   first
-    /// @param bare whether address and data folder are left to the environment
+    /// @param executable the `moldau` executable
+    /// @param home the working directory, with one log file per start and, unless `--data` is
+    ///     given, `data/`
+    /// @param port the listener port on 127.0.0.1
+    /// @param arguments additional arguments of `moldau start`, such as `--override`, `key=value`
+    /// @param environment variables that are added to the environment of this process
+    /// @param prefix a wrapper command that runs the broker, for example with a lower resource
+    ///     limit
+    /// @param bare whether to omit the address and the data directory from the command line
     public record Launch(
             Path executable,
             Path home,
@@ -53,7 +53,8 @@ public final class BrokerProcess implements AutoCloseable {
             return new Launch(executable, home, port, List.of(), Map.of(), List.of(), false);
         }
 
-        /// As a container is started: nothing on the command line.
+        /// Starts the broker as a container does: without command-line arguments, configured by its
+        /// environment.
         public static Launch bare(
                 Path executable, Path home, int port, Map<String, String> environment) {
             return new Launch(executable, home, port, List.of(), environment, List.of(), true);
@@ -99,39 +100,40 @@ public final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    /// One that is not running yet.
+    /// Creates a broker without starting it.
     public static BrokerProcess of(Launch launch) {
         return new BrokerProcess(launch);
     }
 
-    /// Starts it and waits until it serves.
+    /// Starts a broker and waits until it serves requests.
     ///
-    /// @throws IllegalStateException it ended or did not serve in time; the message carries the end
-    ///   of its log
+    /// @throws IllegalStateException if it exits or is not ready in time; the message has the end
+    ///     of its log
     public static BrokerProcess start(Launch launch) {
         var broker = new BrokerProcess(launch);
         broker.start();
         return broker;
     }
 
-    /// Starts it again on the same data.
+    /// Starts the broker on its existing data and waits until it serves requests.
     ///
-    /// @return from the start of the process to its first answer
+    /// @return the time from the start of the process to its first response
     public Duration start() {
         launch();
         awaitServing();
         return Duration.ofNanos(System.nanoTime() - beganNanos);
     }
 
-    /// Starts it and does not wait.
+    /// Starts the broker without waiting.
     public void launch() {
         launch(Map.of());
     }
 
-    /// Starts it, this once with more in its environment, and does not wait.
+    /// Starts the broker without waiting. The additional environment variables apply to this start
+    /// only.
     public void launch(Map<String, String> environment) {
         if (isAlive()) {
-            throw new IllegalStateException("already running as " + pid());
+            throw new IllegalStateException("the broker is already running with PID " + pid());
         }
         try {
             Files.createDirectories(launch.home());
@@ -150,50 +152,50 @@ public final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    /// Waits until it answers on its port.
+    /// Waits until the broker responds on its port.
     ///
-    /// @throws IllegalStateException it ended or did not serve in time; the message carries the end
-    ///   of its log
+    /// @throws IllegalStateException if it exits or is not ready in time; the message has the end
+    ///     of its log
     public void awaitServing() {
         var probe = new Probe("127.0.0.1", launch.port());
         while (!probe.answers()) {
             if (!process.isAlive()) {
                 throw new IllegalStateException(
-                        "broker ended with status %s\n%s"
+                        "broker exited with status %s\n%s"
                                 .formatted(process.exitValue(), logTail()));
             }
             if (System.nanoTime() - beganNanos > START_TIMEOUT.toNanos()) {
                 kill();
-                throw new IllegalStateException("broker does not serve\n" + logTail());
+                throw new IllegalStateException("timed out waiting for the broker to start\n" + logTail());
             }
         }
     }
 
-    /// `kill -9`, and waits until the process is gone.
+    /// Sends SIGKILL and waits until the process has exited.
     public void kill() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         await(STOP_TIMEOUT);
     }
 
-    /// SIGTERM, and waits.
+    /// Sends SIGTERM and waits until the process has exited.
     ///
-    /// @return its exit status
+    /// @return the exit status
     public int stop() {
         process.destroy();
         if (!await(STOP_TIMEOUT)) {
             kill();
-            throw new IllegalStateException("broker does not stop\n" + logTail());
+            throw new IllegalStateException("timed out waiting for the broker to stop\n" + logTail());
         }
         return process.exitValue();
     }
 
-    /// Stops it as a debugger would: its sockets stay open and nobody answers.
+    /// Sends SIGSTOP. The sockets stay open, but the broker does not respond.
     public void pause() {
         signal("-STOP");
     }
 
-    /// Lets it go on after [#pause()].
+    /// Sends SIGCONT after [#pause()].
     public void resume() {
         signal("-CONT");
     }
@@ -225,7 +227,6 @@ public final class BrokerProcess implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    /// How it ended.
     public int exitStatus() {
         return process.exitValue();
     }
@@ -250,7 +251,7 @@ public final class BrokerProcess implements AutoCloseable {
         return launch.home().resolve("data");
     }
 
-    /// What the latest start printed.
+    /// Returns the log file of the most recent start.
     public Path log() {
         return launch.home().resolve("broker-" + starts + ".log");
     }

@@ -21,7 +21,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/// Who leads and who is in sync, as an operator's admin client sees it. Any thread.
+/// Queries the leaders, ISRs and controller of a cluster through an admin client. Thread-safe.
 public final class ClusterEye implements AutoCloseable {
     private static final long PATIENCE_MS = 4_000;
 
@@ -30,7 +30,7 @@ public final class ClusterEye implements AutoCloseable {
     private final RunClock clock;
     private volatile ClusterSample latest;
 
-    /// @param topics whose partitions are looked at
+    /// @param topics the topics whose partitions are monitored
     public ClusterEye(String bootstrap, Collection<String> topics, RunClock clock) {
         this(bootstrap, Map.of(), topics, clock);
     }
@@ -59,12 +59,12 @@ public final class ClusterEye implements AutoCloseable {
         return admin;
     }
 
-    /// The last that was seen; without partitions when nothing was yet.
+    /// Returns the most recent sample. It has no partitions before the first successful query.
     public ClusterSample latest() {
         return latest;
     }
 
-    /// Asks now. Empty when nobody answers.
+    /// Queries the cluster. Returns empty if the request fails or times out.
     public Optional<ClusterSample> look() {
         long askedNanos = clock.nanos();
         var described = answer(admin.describeTopics(topics).allTopicNames());
@@ -95,7 +95,7 @@ public final class ClusterEye implements AutoCloseable {
         return nodes.stream().map(Node::id).toList();
     }
 
-    /// The node that leads the metadata quorum.
+    /// Returns the id of the leader of the metadata quorum.
     public OptionalInt controller() {
         return answer(admin.describeMetadataQuorum().quorumInfo())
                 .map(quorum -> OptionalInt.of(quorum.leaderId()))
@@ -105,7 +105,7 @@ public final class ClusterEye implements AutoCloseable {
 
     /// Waits until all replicas of all partitions are in sync.
     ///
-    /// @return whether that came in time
+    /// @return false if the wait timed out
     public boolean awaitWhole(Duration limit) throws InterruptedException {
         long endNanos = System.nanoTime() + limit.toNanos();
         while (true) {
@@ -119,20 +119,20 @@ public final class ClusterEye implements AutoCloseable {
         }
     }
 
-    /// Whether every partition has a leader, and all its replicas are in sync.
+    /// Returns true if every partition has a leader and all its replicas are in sync.
     public static boolean isWhole(ClusterSample sample) {
         return !sample.partitions().isEmpty()
                 && sample.partitions().stream()
                         .allMatch(p -> p.leaderId() >= 0 && p.isr().size() == p.replicas().size());
     }
 
-    /// Names of partitions that lack something, for a sentence.
+    /// Describes the partitions that are offline or under-replicated.
     public static List<String> lacking(ClusterSample sample) {
         var names = new ArrayList<String>();
         for (var partition : sample.partitions()) {
             if (partition.leaderId() < 0 || partition.isr().size() != partition.replicas().size()) {
                 names.add(
-                        "%s (leader %s, in sync %s of %s)"
+                        "%s (leader %s, ISR %s of %s)"
                                 .formatted(
                                         partition.name(),
                                         partition.leaderId(),
@@ -143,7 +143,7 @@ public final class ClusterEye implements AutoCloseable {
         return names;
     }
 
-    /// What comes of a question within some seconds; empty when nothing does.
+    /// Waits a few seconds for the result of a request. Returns empty if it fails or times out.
     public static <T> Optional<T> answer(KafkaFuture<T> future) {
         try {
             return Optional.of(future.get(PATIENCE_MS, TimeUnit.MILLISECONDS));

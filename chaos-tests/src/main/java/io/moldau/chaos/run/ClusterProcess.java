@@ -9,10 +9,9 @@ import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A cluster of brokers, each its own process with its own folder, ids 1 to n.
+/// A cluster of broker processes with the ids 1 to n, each with its own directory.
 ///
-/// Every node is told of all the others by `cluster.join`, as an operator would do it. Not for use
-/// from several threads at once.
+/// Every node lists all nodes in `cluster.join`, as in a production deployment. Not thread-safe.
 public final class ClusterProcess implements AutoCloseable {
     private final Path executable;
     private final Path home;
@@ -29,11 +28,11 @@ public final class ClusterProcess implements AutoCloseable {
         this.overrides = overrides;
     }
 
-    /// A cluster that is not running yet.
+    /// Creates a cluster without starting it.
     ///
-    /// @param home folder of all its nodes: `node-1` and so on
-    /// @param ports gives a free port at each call
-    /// @param overrides settings of every node, `key=value`
+    /// @param home the parent of the node directories `node-1`, `node-2` and so on
+    /// @param ports returns a free port on each call
+    /// @param overrides the settings of every node, as `key=value`
     public static ClusterProcess of(
             Path executable, Path home, int size, IntSupplier ports, String... overrides) {
         var cluster = new ClusterProcess(executable, home, ports, List.of(overrides));
@@ -64,13 +63,13 @@ public final class ClusterProcess implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    /// Starts every node, in the order of their ids, and waits until all serve.
+    /// Starts all nodes in the order of their ids and waits until they serve requests.
     public void start() {
         nodes.forEach(BrokerProcess::launch);
         nodes.forEach(BrokerProcess::awaitServing);
     }
 
-    /// Adds a node with the next id, which is not running yet, to those that know of the others.
+    /// Adds a node with the next id, without starting it. Its join list has all existing nodes.
     public BrokerProcess grow() {
         clusterPorts.add(ports.getAsInt());
         var node = broker(nodes.size() + 1);
@@ -78,7 +77,7 @@ public final class ClusterProcess implements AutoCloseable {
         return node;
     }
 
-    /// @param id from 1
+    /// @param id the node id, starting at 1
     public BrokerProcess node(int id) {
         return nodes.get(id - 1);
     }
@@ -87,19 +86,19 @@ public final class ClusterProcess implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
-    /// Where a node answers on health and metrics.
+    /// Returns the admin endpoint of a node, which serves health checks and metrics.
     ///
-    /// @param id from 1
+    /// @param id the node id, starting at 1
     public URI adminUri(int id) {
         return URI.create("http://127.0.0.1:" + adminPorts.get(id - 1));
     }
 
-    /// The addresses of all nodes, as clients take them.
+    /// Returns the addresses of all nodes in the format of `bootstrap.servers`.
     public String bootstrap() {
         return nodes.stream().map(BrokerProcess::bootstrap).collect(Collectors.joining(","));
     }
 
-    /// Ends every node; those that do not stop by themselves are killed.
+    /// Stops all nodes, and kills those that do not stop in time.
     @Override
     public void close() {
         var failures = new ArrayList<RuntimeException>();

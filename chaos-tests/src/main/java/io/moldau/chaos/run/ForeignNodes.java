@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Somebody else's cluster: its nodes are ended and started by commands that its owner names.
+/// A cluster that the harness did not start. Its nodes are controlled by shell commands that the
+/// user provides.
 public final class ForeignNodes implements Nodes {
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
 
@@ -16,7 +17,7 @@ public final class ForeignNodes implements Nodes {
     private final List<Integer> ids;
     private final Map<Verb, String> commands;
 
-    /// What can be asked of a node.
+    /// The actions that can be performed on a node.
     public enum Verb {
         KILL,
         STOP,
@@ -25,7 +26,8 @@ public final class ForeignNodes implements Nodes {
         RESUME
     }
 
-    /// @param commands lines for a shell in which `{id}` stands for the node; verbs may be missing
+    /// @param commands the shell command for each supported action; `{id}` is replaced with the
+    ///     node id
     public ForeignNodes(String bootstrap, List<Integer> ids, Map<Verb, String> commands) {
         this.bootstrap = bootstrap;
         this.ids = ids.stream().sorted().toList();
@@ -39,7 +41,7 @@ public final class ForeignNodes implements Nodes {
     private void run(Verb verb, int id) {
         var line =
                 Optional.ofNullable(commands.get(verb))
-                        .orElseThrow(() -> new IllegalStateException("no command to " + verb))
+                        .orElseThrow(() -> new IllegalStateException("no command is configured for " + verb))
                         .replace("{id}", Integer.toString(id));
         try {
             var process =
@@ -50,17 +52,17 @@ public final class ForeignNodes implements Nodes {
             process.getOutputStream().close();
             if (!process.waitFor(COMMAND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
-                throw new IllegalStateException("'%s' does not end".formatted(line));
+                throw new IllegalStateException("'%s' timed out".formatted(line));
             }
             if (process.exitValue() != 0) {
                 throw new IllegalStateException(
-                        "'%s' ended with status %s".formatted(line, process.exitValue()));
+                        "'%s' exited with status %s".formatted(line, process.exitValue()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while '%s' ran".formatted(line), e);
+            throw new IllegalStateException("interrupted while waiting for '%s'".formatted(line), e);
         }
     }
 
@@ -101,6 +103,6 @@ public final class ForeignNodes implements Nodes {
 
     @Override
     public void close() {
-        // It goes on: it is not ours.
+        // An external cluster is left running.
     }
 }

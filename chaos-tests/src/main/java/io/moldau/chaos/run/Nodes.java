@@ -2,33 +2,33 @@ package io.moldau.chaos.run;
 
 import java.util.List;
 
-/// The nodes of a cluster, as whoever disturbs them sees them. Any thread; what is asked of one
-/// node is done in the order in which it was asked.
+/// Controls the node processes of a cluster for fault injection. Thread-safe; the actions on one
+/// node run in the order in which they were requested.
 public interface Nodes extends AutoCloseable {
-    /// In ascending order.
+    /// Returns the node ids in ascending order.
     List<Integer> ids();
 
-    /// The addresses of all nodes, as clients take them.
+    /// Returns the addresses of all nodes in the format of `bootstrap.servers`.
     String bootstrap();
 
-    /// `kill -9`; returns when the process is gone.
+    /// Sends SIGKILL and waits until the process has exited.
     void kill(int id);
 
-    /// SIGTERM; returns when the process has ended.
+    /// Sends SIGTERM and waits until the process has exited.
     void stop(int id);
 
-    /// Starts one that was killed or stopped; returns when it serves.
+    /// Starts a node that was killed or stopped, and waits until it serves requests.
     ///
-    /// @throws IllegalStateException it ended or did not serve in time
+    /// @throws IllegalStateException if it exits or is not ready in time
     void start(int id);
 
-    /// SIGSTOP.
+    /// Sends SIGSTOP.
     void pause(int id);
 
-    /// SIGCONT.
+    /// Sends SIGCONT.
     void resume(int id);
 
-    /// Ends every node.
+    /// Stops all nodes, unless the cluster is external.
     @Override
     void close();
 }

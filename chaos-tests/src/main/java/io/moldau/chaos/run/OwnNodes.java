@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A cluster of our own: each node a process of the one executable with a folder of its own, and
-/// between every two of them a network that can be harmed.
+/// A cluster that the harness starts. Each node is a process with its own directory, and all
+/// inter-node traffic passes through a [Network] that can inject faults.
 ///
-/// One node, the last, may have a small disk of its own, which can fill up.
+/// The last node may have its data on a [SmallDisk] for disk-full faults.
 public final class OwnNodes implements Nodes {
     private static final int PORTS_FROM = 22_000;
     private static final int PORTS_TO = 29_000;
@@ -32,10 +32,10 @@ public final class OwnNodes implements Nodes {
     private static final String JVM_OPTIONS = "MOLDAU_JVM_OPTS";
     private static final String HEAP_OPTIONS = "KAFKA_HEAP_OPTS";
 
-    /// Several brokers share the machine with their clients.
+    /// The heap is small because several brokers share the machine with their clients.
     private static final String SMALL_HEAP = "-Xms24m -Xmx384m";
 
-    /// So that Ctrl-C in a terminal reaches us and not the nodes.
+    /// Runs each node in its own session, so that Ctrl-C in a terminal reaches only the harness.
     private static final Path OWN_SESSION = Path.of("/usr/bin/setsid");
 
     private final Path hosts = newFolder();
@@ -46,15 +46,15 @@ public final class OwnNodes implements Nodes {
     private final Optional<SmallDisk> smallDisk;
     private final List<String> skipped = new ArrayList<>();
 
-    /// What to start.
+    /// The parameters for starting a cluster.
     ///
-    /// @param executable the `moldau` file, or whatever takes its command line
-    /// @param home folder of all nodes: `node-1` and so on
-    /// @param count how many
-    /// @param overrides settings of every node, `key=value`
-    /// @param smallDiskMb size of the last node's own disk; 0 for none
-    /// @param securityArguments options of every node; with any, clients use a SASL_SSL listener
-    ///   and the plaintext one only tells that the node has started
+    /// @param executable the `moldau` executable, or a program that accepts the same command line
+    /// @param home the parent of the node directories `node-1`, `node-2` and so on
+    /// @param count the number of nodes
+    /// @param overrides the settings of every node, as `key=value`
+    /// @param smallDiskMb the size of the last node's separate disk, or 0 for none
+    /// @param securityArguments the security options of every node; if there are any, clients use a
+    ///     SASL_SSL listener, and the plaintext listener serves only the startup probe
     public record Setup(
             Path executable,
             Path home,
@@ -78,10 +78,10 @@ public final class OwnNodes implements Nodes {
         ids.forEach(id -> nodes.put(id, BrokerProcess.of(launch(setup, id, base))));
     }
 
-    /// Starts all nodes and waits until they serve.
+    /// Starts all nodes and waits until they serve requests.
     ///
-    /// @throws UncheckedIOException the addresses of the links cannot be had
-    /// @throws IllegalStateException a node does not start
+    /// @throws UncheckedIOException if the proxy addresses cannot be bound
+    /// @throws IllegalStateException if a node fails to start
     public static OwnNodes start(Setup setup) {
         var own = new OwnNodes(setup);
         try {
@@ -95,7 +95,8 @@ public final class OwnNodes implements Nodes {
         }
     }
 
-    /// Below those that the system gives away by itself, so that nobody takes a dead node's.
+    /// Finds a block of free ports below the ephemeral range, so that no connection takes the port
+    /// of a stopped node.
     private static int freePorts() {
         for (int base = PORTS_FROM; base < PORTS_TO; base += BLOCK) {
             if (IntStream.range(base, base + BLOCK).allMatch(FreePorts::isFree)) {
@@ -155,7 +156,8 @@ public final class OwnNodes implements Nodes {
                 .withArguments(setup.securityArguments().toArray(String[]::new));
     }
 
-    /// The launcher takes options apart at blanks, so there must be none in the file's name.
+    /// The launcher splits the JVM options at spaces, so the path of the hosts file must not
+    /// contain any.
     private Map<String, String> options(int id, String more) {
         var names = "-Djdk.net.hosts.file=" + hosts.resolve("node-" + id);
         return Map.of(
@@ -177,12 +179,12 @@ public final class OwnNodes implements Nodes {
         return id == last ? smallDisk : Optional.empty();
     }
 
-    /// The disk that may fill up, and the node whose it is, the last one.
+    /// Returns the size-limited disk of the last node, if it has one.
     public Optional<SmallDisk> smallDisk() {
         return smallDisk;
     }
 
-    /// What could not be had on this machine, and why.
+    /// Returns the features that are unavailable on this machine, each with its reason.
     public List<String> skipped() {
         return List.copyOf(skipped);
     }
@@ -206,7 +208,7 @@ public final class OwnNodes implements Nodes {
                 .collect(Collectors.joining(","));
     }
 
-    /// The folder with the node's partitions.
+    /// Returns the data directory of a node.
     public Path data(int id) {
         return onSmallDisk(id, ids().getLast())
                 .map(disk -> disk.outside(""))
@@ -230,7 +232,7 @@ public final class OwnNodes implements Nodes {
             int status = node.stop();
             if (status != 0) {
                 throw new IllegalStateException(
-                        "node %s ended with status %s after SIGTERM".formatted(id, status));
+                        "node %s exited with status %s after SIGTERM".formatted(id, status));
             }
         }
     }
@@ -240,12 +242,12 @@ public final class OwnNodes implements Nodes {
         start(id, "");
     }
 
-    /// Starts it, this once with more options of the JVM.
+    /// Starts a node. The additional JVM options apply to this start only.
     public void start(int id, String moreJvmOptions) {
         var node = nodes.get(id);
         synchronized (node) {
             node.launch(options(id, moreJvmOptions));
-            node.awaitServing(); // Says itself when it does not come to that.
+            node.awaitServing(); // Throws if the node fails to start.
             wanted.put(id, true);
         }
     }
@@ -266,9 +268,9 @@ public final class OwnNodes implements Nodes {
         }
     }
 
-    /// Starts those that nobody ended and that are gone all the same.
+    /// Restarts all nodes that are not running.
     ///
-    /// @return one sentence for each
+    /// @return a message for each node that exited unexpectedly
     public List<String> revive() {
         var said = new ArrayList<String>();
         var dead = ids().stream().filter(id -> !nodes.get(id).isAlive()).toList();
@@ -276,7 +278,7 @@ public final class OwnNodes implements Nodes {
             var node = nodes.get(id);
             if (wanted.getOrDefault(id, false)) {
                 said.add(
-                        "node %s ended by itself with status %s, see %s"
+                        "node %s exited unexpectedly with status %s, see %s"
                                 .formatted(id, node.exitStatus(), node.log()));
             }
         }
@@ -290,7 +292,7 @@ public final class OwnNodes implements Nodes {
             try {
                 nodes.get(id).close();
             } catch (IllegalStateException hangs) {
-                skipped.add("node %s had to be killed at the end".formatted(id));
+                skipped.add("node %s did not stop at the end of the run and was killed".formatted(id));
             }
         }
         smallDisk.ifPresent(SmallDisk::close);
@@ -298,7 +300,7 @@ public final class OwnNodes implements Nodes {
         delete(hosts);
     }
 
-    /// Removes what the nodes have written.
+    /// Deletes a directory recursively.
     public static void delete(Path folder) {
         if (!Files.exists(folder)) {
             return;

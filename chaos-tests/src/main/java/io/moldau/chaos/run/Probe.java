@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Asks a broker whether it serves: `ApiVersions` v0, written by hand so that a start can be timed
-/// to the millisecond.
+/// Checks whether a broker serves requests. It sends `ApiVersions` v0 without a client library, so
+/// that startup can be timed to the millisecond.
 public final class Probe {
     private static final int TIMEOUT_MS = 2_000;
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -23,7 +23,8 @@ public final class Probe {
         address = new InetSocketAddress(host, port);
     }
 
-    /// Whether it answers without an error. A no takes at least 5 ms, so it can be asked in a loop.
+    /// Returns true if the broker responds without an error. A connection failure takes at least 5
+    /// ms, so the method can be called in a loop.
     public boolean answers() {
         try (var socket = new Socket()) {
             socket.connect(address, TIMEOUT_MS);
@@ -37,7 +38,7 @@ public final class Probe {
                     && correlationId == CORRELATION_ID
                     && error == 0;
         } catch (IOException e) {
-            LockSupport.parkNanos(PAUSE_NS); // Refused or cut off: not yet.
+            LockSupport.parkNanos(PAUSE_NS); // Not ready: refused or disconnected.
             return false;
         }
     }
@@ -48,6 +49,6 @@ public final class Probe {
                 .putShort(API_VERSIONS)
                 .putShort((short) 0)
                 .putInt(CORRELATION_ID);
-        return frame.putShort((short) -1).array(); // No client id.
+        return frame.putShort((short) -1).array(); // Null client id.
     }
 }

@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/// What the kernel counts for one process.
+/// The resource usage of a process, from `/proc`.
 ///
-/// @param residentBytes memory that it occupies, shared pages included
-/// @param peakResidentBytes the most it ever occupied
-/// @param threads native threads
-/// @param openFiles descriptors, sockets included
+/// @param residentBytes the resident set size, including shared pages
+/// @param peakResidentBytes the peak resident set size
+/// @param threads the number of native threads
+/// @param openFiles the number of file descriptors, including sockets
 public record ProcessFigures(
         long residentBytes, long peakResidentBytes, int threads, int openFiles) {
     public static ProcessFigures of(long pid) {
@@ -25,7 +25,7 @@ public record ProcessFigures(
                     Math.toIntExact(field(status, "Threads:")),
                     openFiles);
         } catch (IOException e) {
-            throw new UncheckedIOException("no figures of process " + pid, e);
+            throw new UncheckedIOException("cannot read the statistics of process " + pid, e);
         }
     }
 

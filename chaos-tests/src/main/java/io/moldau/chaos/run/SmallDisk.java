@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A file system in memory, of a size of its own, that only processes see which are started with
-/// [#prefix]. It lives in a mount namespace that a waiting process holds open, so that it outlives
-/// brokers, ends with this process, and needs no rights on the machine.
+/// A size-limited tmpfs that is visible only to processes that are started with [#prefix]. An idle
+/// process keeps its mount namespace open, so the file system survives broker restarts, disappears
+/// when this process exits, and needs no privileges.
 public final class SmallDisk implements AutoCloseable {
     private static final String FILLER = "filler";
     private static final int SHRINK_ATTEMPTS = 20;
@@ -32,12 +32,12 @@ public final class SmallDisk implements AutoCloseable {
         this.megabytes = megabytes;
     }
 
-    /// @return empty where the system does not allow it; the reason goes to `whyNot`
+    /// @return empty if the system does not permit the mount; the reason is added to `whyNot`
     public static Optional<SmallDisk> mount(Path mountPoint, int megabytes, List<String> whyNot) {
         try {
             Files.createDirectories(mountPoint);
             var script =
-                    // Its input ends with this process.
+                    // `cat` exits when this process exits and closes its standard input.
                     "mount -t tmpfs -o size=%sm,mode=0777 tmpfs '%s' && echo mounted && exec cat"
                             .formatted(megabytes, mountPoint);
             var holder =
@@ -49,14 +49,14 @@ public final class SmallDisk implements AutoCloseable {
                 return Optional.of(new SmallDisk(holder, mountPoint, megabytes));
             }
             holder.destroyForcibly();
-            whyNot.add("no file system of its own can be mounted here: " + line);
+            whyNot.add("cannot mount a tmpfs on this machine: " + line);
         } catch (IOException e) {
-            whyNot.add("no mount namespace can be made here: " + e.getMessage());
+            whyNot.add("cannot create a mount namespace on this machine: " + e.getMessage());
         }
         return Optional.empty();
     }
 
-    /// What a command is to be prefixed with to see it.
+    /// Returns the command prefix that runs a process in the mount namespace.
     public String[] prefix() {
         return new String[] {
             "nsenter",
@@ -68,12 +68,13 @@ public final class SmallDisk implements AutoCloseable {
         };
     }
 
-    /// A path on it as this process sees it.
+    /// Returns the path through which this process can access a file on the disk.
     public Path outside(String name) {
         return Path.of("/proc/" + holder.pid() + "/root" + mountPoint).resolve(name);
     }
 
-    /// Another program takes all that is left, and nothing that somebody gives up because of it.
+    /// Fills the currently free space with a file, as another program would. Space that the broker
+    /// frees in response is not taken.
     public void fillUp() {
         var block = ByteBuffer.allocate(64 * 1024);
         long left = freeBytes();
@@ -90,16 +91,16 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /// It shrinks to what is on it. A file system is not made smaller than its files, and these
-    /// grow between the look at them and the change; each further attempt leaves them more, at most
-    /// 320 KiB.
+    /// Shrinks the file system to its used size. A tmpfs cannot be smaller than its contents, which
+    /// may grow between the measurement and the remount, so each retry leaves more free space, up
+    /// to 320 KiB.
     ///
-    /// @throws IllegalStateException when the system refuses all that
+    /// @throws IllegalStateException if all attempts fail
     public void shrink() {
         String refusal = "";
         for (int attempt = 0; attempt <= SHRINK_ATTEMPTS; attempt++) {
             long used = ((long) megabytes << 20) - freeBytes();
-            // A size of 0 would be none at all.
+            // A size of 0 would mean no limit.
             long size = Math.max(used >> 10, 4) + (long) attempt * SHRINK_SLACK_KIB;
             refusal = resize(size + "k");
             if (refusal.isEmpty()) {
@@ -109,7 +110,7 @@ public final class SmallDisk implements AutoCloseable {
         throw new IllegalStateException("cannot shrink the small disk: " + refusal);
     }
 
-    /// It is as large again as it was.
+    /// Restores the original size.
     public void grow() {
         var refusal = resize(megabytes + "m");
         if (!refusal.isEmpty()) {
@@ -117,14 +118,14 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /// @return why not, or an empty text
+    /// @return the error message, or an empty string on success
     private String resize(String size) {
         var line = new ArrayList<>(List.of(prefix()));
         line.addAll(List.of("mount", "-o", "remount,size=" + size, mountPoint.toString()));
         try {
             var mount = new ProcessBuilder(line).redirectErrorStream(true).start();
             var said = new String(mount.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return mount.waitFor() == 0 ? "" : "mount refused size=" + size + ": " + said.strip();
+            return mount.waitFor() == 0 ? "" : "mount failed with size=" + size + ": " + said.strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -154,7 +155,7 @@ public final class SmallDisk implements AutoCloseable {
         holder.destroyForcibly();
         try {
             if (!holder.waitFor(10, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("the file system is held on");
+                throw new IllegalStateException("the process that holds the mount namespace did not exit");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -7,13 +7,15 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
-/// Does the same to several nodes at once: one that starts may need another to be able to.
+/// Runs a task for several nodes concurrently, because a starting node may need another node to
+/// start too.
 public final class Together {
     private Together() {}
 
-    /// Returns when all are done.
+    /// Returns after all tasks have completed.
     ///
-    /// @throws RuntimeException what the first that failed threw, after all are done
+    /// @throws RuntimeException the exception of the first failed task, after all tasks have
+    ///     completed
     public static void each(Collection<Integer> ids, Consumer<Integer> task) {
         var failures = new ArrayList<RuntimeException>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -1,11 +1,9 @@
-/// Brokers as real processes: start, watch, stop, kill, and the network between them.
+/// Runs brokers as real processes for the acceptance tests and the fault injection harness: single
+/// brokers, local clusters behind proxies, and external clusters that are controlled by shell
+/// commands. It also monitors them through Kafka's admin client and `/proc`.
 ///
-/// What lives here: one broker process with its folder and log, clusters of them (our own behind
-/// proxies, somebody else's behind commands), what an admin client sees of them, and the figures
-/// that the kernel keeps. What it may touch: processes, `/proc`, sockets, `chaos.proxy`,
-/// `chaos.timeline` and Kafka's admin client; never the broker's classes, so whatever answers the
-/// command line and speaks the protocol can stand in for it. Who calls it: the acceptance tests,
-/// and the runs with faults.
+/// The package never runs a broker in this process, so any executable that accepts the same
+/// command line and implements the Kafka protocol can be tested.
 @NullMarked
 package io.moldau.chaos.run;
 

@@ -14,14 +14,14 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// A consumer that chooses its partitions itself, others every now and then, and reads on from near
-/// their ends.
+/// A consumer that periodically assigns itself a random set of partitions and reads them from near
+/// the log end.
 final class AssignedReader extends ClientThread {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int STAY_SECONDS_MIN = 10;
     private static final int STAY_SECONDS_MAX = 60;
 
-    /// How far back it goes: far enough to meet records of former leaders again.
+    /// The maximum number of records to rewind: enough to read records of previous leaders again.
     private static final int BACK_MAX = 5_000;
 
     private final Scene scene;
@@ -61,7 +61,7 @@ final class AssignedReader extends ClientThread {
             long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(stay);
             while (goesOn() && System.nanoTime() < until) {
                 if (!poll(consumer, process)) {
-                    return; // It is nobody from now on.
+                    return; // The process number must not be used again.
                 }
             }
         }

@@ -3,10 +3,10 @@ package io.moldau.chaos.workload;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Settings of stock clients: their own, but for what lets them notice within seconds that a node
-/// has gone, and say so.
+/// The configurations of the workload's Java clients. They mostly use the defaults, with shorter
+/// timeouts so that they detect and report a failed node within seconds.
 final class ClientSettings {
-    /// After this a producer gives a record up, and an operation's outcome is unknown.
+    /// After this time a producer expires a record, and the outcome of the operation is unknown.
     static final int DELIVERY_TIMEOUT_MS = 60_000;
 
     static final int TRANSACTION_TIMEOUT_MS = 20_000;
@@ -37,7 +37,7 @@ final class ClientSettings {
         return settings;
     }
 
-    /// A member of a group with the KIP-848 protocol.
+    /// Returns the configuration of a member of a consumer group (KIP-848).
     static Map<String, Object> consumerProtocolMember(
             WorkloadPlan plan, String clientId, String group) {
         var settings = consumer(plan, clientId);
@@ -66,7 +66,7 @@ final class ClientSettings {
         return settings;
     }
 
-    /// @param retries 0 where a second attempt would hide what the first one did
+    /// @param retries 0 if a retry would hide the outcome of the first attempt
     static Map<String, Object> admin(WorkloadPlan plan, String clientId, int retries) {
         var settings = common(plan, clientId);
         settings.put("retries", Integer.toString(retries));

@@ -1,7 +1,7 @@
 package io.moldau.chaos.workload;
 
-/// What clients with a thread of their own have in common: their name, that thread, and what they
-/// are asked for from outside.
+/// The base class of clients that run on their own thread. It holds the name, the thread, and the
+/// stop and crash requests.
 abstract class ClientThread implements LoadClient {
     private final String name;
     private Thread thread;
@@ -12,7 +12,7 @@ abstract class ClientThread implements LoadClient {
         this.name = name;
     }
 
-    /// Called once, when all that `life` needs is there.
+    /// Starts the thread. Must be called once, after all state that `life` uses is initialized.
     final void start(Runnable life) {
         thread = Thread.ofPlatform().name(name).start(life);
     }
@@ -21,7 +21,7 @@ abstract class ClientThread implements LoadClient {
         return thread;
     }
 
-    /// Whether nothing is asked of it but to go on.
+    /// Returns true if neither a stop nor a crash was requested.
     final boolean goesOn() {
         return !stopping && !crashing;
     }
@@ -34,10 +34,10 @@ abstract class ClientThread implements LoadClient {
         return crashing;
     }
 
-    /// Whether it is to crash, which is said once.
+    /// Returns true if a crash was requested, and clears the request.
     final boolean takeCrash() {
         if (!crashing) {
-            return false; // Nothing is written: somebody may ask just now.
+            return false; // A write here could overwrite a concurrent request.
         }
         crashing = false;
         return true;

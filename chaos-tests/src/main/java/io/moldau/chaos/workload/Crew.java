@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/// All clients of a run, by what they do.
+/// All clients of a run, grouped by role.
 final class Crew implements AutoCloseable {
     private static final int MEMBERS = 3;
     private static final int ADMINS = 3;
     private static final double ADMIN_OPERATIONS_PER_SECOND = 1;
 
-    /// Time for nodes to hear the last of what the controller decided.
+    /// The time for the latest metadata changes to reach all nodes.
     private static final Duration NEWS = Duration.ofSeconds(5);
 
-    /// By eager and by cooperative rebalances; the seed decides which.
+    /// One eager and one cooperative assignor; the seed selects which is used.
     private static final List<String> ASSIGNORS =
             List.of(
                     "org.apache.kafka.clients.consumer.RangeAssignor",
@@ -88,7 +88,7 @@ final class Crew implements AutoCloseable {
         }
     }
 
-    /// Clients in other languages, where they are installed.
+    /// Starts the Python clients whose libraries are installed.
     void startOthers(Set<WorkloadKind> kinds, Random random) {
         for (var kind : List.of(WorkloadKind.LIBRDKAFKA, WorkloadKind.KAFKA_PYTHON)) {
             if (kind == WorkloadKind.KAFKA_PYTHON && kinds.contains(WorkloadKind.TXN)) {
@@ -104,12 +104,12 @@ final class Crew implements AutoCloseable {
     private void startRemote(String library, Random random) {
         var forSender = RemoteClient.start(scene.plan(), library, library + "-sender");
         if (forSender.isEmpty()) {
-            skipped.add(library + ": no Python here has it (confluent_kafka, kafka)");
+            skipped.add(library + ": the Python module is not installed (confluent_kafka or kafka)");
             return;
         }
         var forReader =
                 RemoteClient.start(scene.plan(), library, library + "-reader").orElseThrow();
-        scene.history().note("clients of " + forReader.version());
+        scene.history().note("client library: " + forReader.version());
         var sender = new RemoteSender(scene, library, library + "-sender", random.nextLong());
         senders.add(sender);
         sender.start(forSender.get());
@@ -130,7 +130,7 @@ final class Crew implements AutoCloseable {
         return client.name();
     }
 
-    /// Waits for every answer that is still due.
+    /// Stops the producers and admin clients, and waits for their outstanding responses.
     void stopSending() {
         senders.forEach(LoadClient::stop);
         admins.forEach(LoadClient::stop);
@@ -138,9 +138,9 @@ final class Crew implements AutoCloseable {
         admins.forEach(LoadClient::close);
     }
 
-    /// Waits until the groups have dealt with everything.
+    /// Waits until the group has committed all acknowledged records.
     ///
-    /// @return whether they did
+    /// @return false if the deadline passed first
     boolean awaitGroups(long deadlineNanos) {
         while (!members.isEmpty() && progress.lag() > 0) {
             if (System.nanoTime() > deadlineNanos) {
@@ -158,7 +158,7 @@ final class Crew implements AutoCloseable {
         members.forEach(LoadClient::close);
     }
 
-    /// Asks what became of the topics that admins changed.
+    /// Describes the final state of the topics that the admin clients changed.
     void describeTopics(Duration timeout) {
         if (!admins.isEmpty()) {
             Threads.pause(NEWS);
@@ -166,7 +166,7 @@ final class Crew implements AutoCloseable {
         }
     }
 
-    /// What was asked for and could not be done, each with its reason.
+    /// Returns the requested workloads that were skipped, each with its reason.
     List<String> skipped() {
         return List.copyOf(skipped);
     }

@@ -26,8 +26,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a group: it polls, commits what it got, and notes what it was given and what was
-/// taken from it.
+/// A group member that polls, commits the offsets of the polled records, and records which
+/// partitions are assigned and revoked.
 final class GroupMember extends ClientThread {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
@@ -55,7 +55,7 @@ final class GroupMember extends ClientThread {
         start(this::run);
     }
 
-    /// @param assignor class name of the assignor that all members of the group name
+    /// @param assignor the class name of the assignor, which all members of the group must use
     static GroupMember classic(
             Scene scene, String name, String group, String assignor, GroupProgress progress) {
         var settings = ClientSettings.member(scene.plan(), name, group, assignor);
@@ -89,14 +89,14 @@ final class GroupMember extends ClientThread {
         }
     }
 
-    /// One client's life, under one process number.
+    /// One consumer instance, with one process number.
     private final class Life implements ConsumerRebalanceListener {
         private final int process;
         private final KafkaConsumer<byte[], byte[]> consumer;
         private final List<Rebalance> rebalances = new ArrayList<>();
         private OptionalLong firstCommitNanos = OptionalLong.empty();
 
-        /// What was read of the own partitions and is not known to be committed.
+        /// The positions in the assigned partitions whose commit has not been acknowledged.
         private final Map<TopicPartition, OffsetAndMetadata> due = new HashMap<>();
 
         private Life(int process) {
@@ -106,7 +106,8 @@ final class GroupMember extends ClientThread {
                             settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         }
 
-        /// @return whether it left in order
+        /// @return true if the consumer should close cleanly, or false if it should simulate a
+        ///     crash
         private boolean liveUntilTheEnd() {
             subscribe();
             while (goesOn() && !isDueToLeave()) {
@@ -127,7 +128,8 @@ final class GroupMember extends ClientThread {
                     && System.nanoTime() - firstCommitNanos.getAsLong() > membership.toNanos();
         }
 
-        /// @param inOrder leaves the group; else the group learns by the session timeout
+        /// @param inOrder true to leave the group; otherwise the coordinator removes the member
+        ///     after the session timeout
         private void end(boolean inOrder) {
             var options =
                     inOrder
@@ -138,7 +140,7 @@ final class GroupMember extends ClientThread {
             try {
                 consumer.close(options);
             } catch (KafkaException e) {
-                scene.history().note(name() + " did not close in order: " + e);
+                scene.history().note(name() + " failed to close cleanly: " + e);
             }
         }
 
@@ -182,10 +184,10 @@ final class GroupMember extends ClientThread {
             }
         }
 
-        /// A rebalance refuses a commit; where no record comes afterwards, the next poll commits
-        /// again.
+        /// Commits the pending offsets. A commit fails during a rebalance, so the next poll retries
+        /// it even if it returns no records.
         ///
-        /// @return what the coordinator acknowledged; nothing when it did not answer or refused
+        /// @return the acknowledged commits; empty if the commit was rejected or timed out
         private List<Commit> commit(StringBuilder error) {
             try {
                 if (transactions == null) {

@@ -2,7 +2,7 @@ package io.moldau.chaos.workload;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// How far a group has committed each key. Any thread may ask.
+/// The committed offset of a group for each key. Thread-safe.
 final class GroupProgress {
     private final KeySpace keys;
     private final AtomicLongArray committed;
@@ -16,7 +16,7 @@ final class GroupProgress {
         committed.accumulateAndGet(key, offset, Math::max);
     }
 
-    /// Acknowledged records that the group has not dealt with.
+    /// Returns the number of acknowledged records beyond the committed offsets.
     long lag() {
         long lag = 0;
         for (int key = 0; key < keys.size(); key++) {

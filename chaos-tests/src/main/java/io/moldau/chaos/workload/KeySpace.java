@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.apache.kafka.common.TopicPartition;
 
-/// The partitions of a run by their numbers, and how far each has come. Any thread may ask.
+/// Maps the partitions of a run to history keys and tracks their acknowledged offsets. Thread-safe.
 ///
-/// A key is a partition: those of the first topic come first. Its values are 0, 1, 2, …, each sent
-/// once, whoever sends it.
+/// Keys are numbered by topic and then by partition. The values of a key are 0, 1, 2, …, and each
+/// is sent once across all producers.
 final class KeySpace {
-    /// What a record holds: its value in digits, and blanks. About as much as people send.
+    /// A typical record size. A record holds its value in decimal, padded with spaces.
     private static final int RECORD_BYTES = 100;
 
     private final List<TopicPartition> partitions = new ArrayList<>();
@@ -44,7 +44,7 @@ final class KeySpace {
         return partitions.size();
     }
 
-    /// All of them, by key.
+    /// Returns all partitions, indexed by key.
     List<TopicPartition> partitions() {
         return Collections.unmodifiableList(partitions);
     }
@@ -64,7 +64,7 @@ final class KeySpace {
         return found;
     }
 
-    /// A value of `key` that nobody has had.
+    /// Returns an unused value of `key`.
     long newValue(int key) {
         return nextValues.getAndIncrement(key);
     }
@@ -73,17 +73,18 @@ final class KeySpace {
         acknowledgedEnds.accumulateAndGet(key, offset + 1, Math::max);
     }
 
-    /// Behind the last acknowledged offset.
+    /// Returns the offset after the last acknowledged record.
     long acknowledgedEnd(int key) {
         return acknowledgedEnds.get(key);
     }
 
-    /// Nobody sends any more, and there is nothing from `offset` on.
+    /// Records the final log end offset, after all producers have stopped.
     void onLogEnd(int key, long offset) {
         logEnds.set(key, offset);
     }
 
-    /// Whoever has read up to here has read all acknowledged records that are still there.
+    /// Returns the offset at which a consumer has read all acknowledged records that are still in
+    /// the log.
     long readableEnd(int key) {
         return Math.min(acknowledgedEnd(key), logEnds.get(key));
     }
@@ -96,7 +97,7 @@ final class KeySpace {
         return bytes;
     }
 
-    /// @throws NumberFormatException it is no record of ours
+    /// @throws NumberFormatException if the workload did not produce the record
     static long valueOf(byte[] bytes) {
         return Long.parseLong(new String(bytes, StandardCharsets.US_ASCII).strip());
     }

@@ -14,8 +14,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// Reads some keys from their beginnings to the last acknowledged records that are there, once
-/// nobody sends any more.
+/// Reads a set of keys from the beginning to the last acknowledged record that is still in the log,
+/// after all producers have stopped.
 final class LastRead {
     private static final Duration POLL = Duration.ofMillis(500);
 
@@ -25,14 +25,14 @@ final class LastRead {
     private final Map<TopicPartition, Long> positions = new HashMap<>();
     private volatile boolean complete;
 
-    /// @param deadlineNanos of the machine's clock
+    /// @param deadlineNanos in terms of [System#nanoTime()]
     LastRead(Scene scene, List<Integer> keys, long deadlineNanos) {
         this.scene = scene;
         this.keys = List.copyOf(keys);
         this.deadlineNanos = deadlineNanos;
     }
 
-    /// Begins in a thread of its own.
+    /// Starts reading on a new thread.
     Thread start(String name) {
         return Thread.ofPlatform().name(name).start(() -> run(name));
     }
@@ -50,7 +50,7 @@ final class LastRead {
                 consumer.close(CloseOptions.timeout(Duration.ZERO));
             }
             if (!complete) {
-                Threads.pause(POLL); // What could not be read may be mended by then.
+                Threads.pause(POLL); // An unreadable log may be repaired before the retry.
             }
         }
     }
@@ -96,7 +96,8 @@ final class LastRead {
                                 >= scene.keys().readableEnd(key));
     }
 
-    /// Whether it got to the last acknowledged record that is there, of all its keys.
+    /// Returns true if the read reached the last acknowledged record that is still in the log, for
+    /// all its keys.
     boolean complete() {
         return complete;
     }

@@ -2,8 +2,8 @@ package io.moldau.chaos.workload;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Times in microseconds, sorted into buckets that are an eighth of their value wide at most. Any
-/// thread may add.
+/// A histogram of latencies in microseconds. The width of a bucket is at most one eighth of its
+/// value. Any thread may add values.
 final class Latencies {
     private static final int SUB_BITS = 3;
     private static final int SUB_BUCKETS = 1 << SUB_BITS;
@@ -23,7 +23,7 @@ final class Latencies {
         return (shift + 1) * SUB_BUCKETS + (int) (micros >>> shift) - SUB_BUCKETS;
     }
 
-    /// The lowest time of a bucket.
+    /// Returns the lower bound of a bucket.
     private static long lowest(int bucket) {
         if (bucket < SUB_BUCKETS) {
             return bucket;
@@ -32,8 +32,8 @@ final class Latencies {
         return (long) (bucket % SUB_BUCKETS + SUB_BUCKETS) << shift;
     }
 
-    /// What was added since the last call: p50, p99 and the highest, in microseconds; zeros when
-    /// nothing was. One thread asks.
+    /// Returns p50, p99 and the maximum in microseconds, or zeros if the histogram is empty, and
+    /// resets it. Only one thread may call this method.
     long[] take() {
         var taken = new long[counts.length()];
         long total = 0;

@@ -1,18 +1,19 @@
 package io.moldau.chaos.workload;
 
-/// A client with a thread of its own, from its start to its end.
+/// A workload client that runs on its own thread.
 interface LoadClient extends AutoCloseable {
-    /// Who it is, for people.
+    /// Returns the name for messages and reports.
     String name();
 
-    /// Asks it to vanish without a word and come back as somebody else. Any thread may ask; it
-    /// happens soon.
+    /// Requests that the client crash without a clean shutdown and restart with a new process
+    /// number. The crash is asynchronous. May be called from any thread.
     void crash();
 
-    /// Asks it to begin nothing more.
+    /// Requests that the client start no more operations.
     void stop();
 
-    /// Waits until it has ended; what has no answer by then never gets one.
+    /// Stops the client and waits until it has ended. Requests that are still in flight then never
+    /// complete.
     @Override
     void close();
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/// Counts what clients get, second by second. Any thread may add.
+/// Samples the throughput, latency and lag of the clients once per second. Thread-safe.
 final class LoadMeter implements AutoCloseable {
     private static final LoadSample NOTHING = new LoadSample(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
@@ -27,7 +27,7 @@ final class LoadMeter implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("load-meter").factory());
 
-    /// @param lag records that are acknowledged and that consumers have not got
+    /// @param lag supplies the number of acknowledged records that have not been consumed
     LoadMeter(RunClock clock, LongSupplier lag) {
         this.clock = clock;
         this.lag = lag;
@@ -75,7 +75,7 @@ final class LoadMeter implements AutoCloseable {
                         lag.getAsLong()));
     }
 
-    /// The last whole second; zeros before there was one.
+    /// Returns the sample of the last full second, or zeros if there is none yet.
     synchronized LoadSample last() {
         return samples.isEmpty() ? NOTHING : samples.getLast();
     }

@@ -1,4 +1,4 @@
 package io.moldau.chaos.workload;
 
-/// A topic that producers and consumers use.
+/// A topic that the workload produces to and consumes from.
 public record LoadTopic(String name, int partitions) {}

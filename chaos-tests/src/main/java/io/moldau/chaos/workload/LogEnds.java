@@ -6,18 +6,19 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/// Where the logs end once nobody sends any more. What was acknowledged behind that is lost, and
-/// nobody waits for it.
+/// Determines the log end offsets after all producers have stopped. Acknowledged records beyond
+/// them are lost, so consumers must not wait for those records.
 final class LogEnds {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private LogEnds() {}
 
-    /// Waits until every log reaches its last acknowledged offset, and tells `keys` where those end
-    /// that do not.
+    /// Waits until every log reaches its last acknowledged offset. On timeout, records the actual
+    /// log end offsets in `keys`.
     ///
-    /// @param patience for a new leader to learn how far the others are
-    /// @return whether all do; false also when the brokers did not say so in time
+    /// @param patience the time that a new leader may need to advance its high watermark
+    /// @return true if all logs reached it; false if one did not, or if the brokers did not respond
+    ///     in time
     static boolean await(Consumer<?, ?> consumer, KeySpace keys, Duration patience) {
         long deadline = System.nanoTime() + patience.toNanos();
         var ends = ask(consumer, keys);

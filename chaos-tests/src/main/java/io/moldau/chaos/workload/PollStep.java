@@ -9,17 +9,18 @@ import java.util.ArrayList;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.KafkaException;
 
-/// What a poll came to, as a history has it.
+/// Converts the result of a poll to its history representation.
 final class PollStep {
     private PollStep() {}
 
-    /// What went wrong, with what lies behind it.
+    /// Describes an error and its cause.
     static Notes failed(KafkaException failure) {
         var cause = failure.getCause();
         return Notes.ofError(cause == null ? failure.toString() : failure + ": " + cause);
     }
 
-    /// In the order of the client, partition by partition.
+    /// Converts the records partition by partition, in the order in which the consumer returned
+    /// them.
     static Value valueOf(KeySpace keys, ConsumerRecords<byte[], byte[]> records) {
         var batches = new ArrayList<Batch>();
         for (var partition : records.partitions()) {

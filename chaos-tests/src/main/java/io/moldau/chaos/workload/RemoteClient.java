@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A client of another library, in a process of its own that is led line by line;
-/// `remote_client.py` says how. Used by one thread, but for [#kill()].
+/// A Python client in a subprocess, controlled by the line protocol that `remote_client.py`
+/// describes. Not thread-safe, except for [#kill()].
 final class RemoteClient implements AutoCloseable {
     private static final String SCRIPT = "remote_client.py";
 
-    /// The system's own comes first: distributions package libraries for that one.
+    /// The system interpreter comes first, because distributions install their packages for it.
     private static final List<String> PYTHONS = List.of("/usr/bin/python3", "python3");
 
     private final Process process;
@@ -33,10 +33,10 @@ final class RemoteClient implements AutoCloseable {
         greeting = readLine();
     }
 
-    /// Starts a client where its library is installed.
+    /// Starts a client if its library is installed.
     ///
-    /// @param library as the script names it
-    /// @return empty when no Python on this machine has it
+    /// @param library the name of the library in the script
+    /// @return empty if no Python interpreter on this machine has the library
     static Optional<RemoteClient> start(WorkloadPlan plan, String library, String name) {
         var script = plan.folder().resolve(SCRIPT);
         unpack(script);
@@ -56,7 +56,7 @@ final class RemoteClient implements AutoCloseable {
                                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                                     .start());
         } catch (IOException _) {
-            return Optional.empty(); // No such Python.
+            return Optional.empty(); // This interpreter does not exist.
         }
         if (client.greeting.startsWith("ready ")) {
             return Optional.of(client);
@@ -73,20 +73,20 @@ final class RemoteClient implements AutoCloseable {
         }
     }
 
-    /// What it is, such as `librdkafka 2.0.2, confluent_kafka 1.7.0`.
+    /// Returns the library version, such as `librdkafka 2.0.2, confluent_kafka 1.7.0`.
     String version() {
         return greeting.substring("ready ".length());
     }
 
-    /// Asks, and waits for the answer.
+    /// Sends a request line and waits for the response line.
     ///
-    /// @return empty text when the process has ended
+    /// @return an empty string if the process has exited
     String ask(String question) {
         try {
             questions.write(question + "\n");
             questions.flush();
         } catch (IOException _) {
-            return ""; // It was killed.
+            return ""; // The process was killed.
         }
         return readLine();
     }
@@ -96,11 +96,11 @@ final class RemoteClient implements AutoCloseable {
             var line = answers.readLine();
             return line == null ? "" : line;
         } catch (IOException _) {
-            return ""; // It was killed while it answered.
+            return ""; // The process was killed before it completed the response.
         }
     }
 
-    /// Ends it as a crash would. Any thread may call.
+    /// Kills the process. May be called from any thread.
     void kill() {
         process.destroyForcibly();
     }
@@ -110,7 +110,7 @@ final class RemoteClient implements AutoCloseable {
         kill();
     }
 
-    /// The arguments of a question.
+    /// Joins the arguments of a request.
     static String joined(Stream<?> words) {
         return words.map(Object::toString).collect(Collectors.joining(" "));
     }

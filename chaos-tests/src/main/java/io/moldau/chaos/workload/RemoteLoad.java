@@ -6,8 +6,8 @@ import io.moldau.chaos.history.Value;
 import java.time.Duration;
 import java.util.Random;
 
-/// A thread that leads a [RemoteClient], and starts another one when that has crashed or given an
-/// operation up.
+/// A thread that drives a [RemoteClient], and replaces it after a crash or an operation with an
+/// unknown outcome.
 abstract class RemoteLoad extends ClientThread {
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration PATIENCE =
@@ -26,16 +26,16 @@ abstract class RemoteLoad extends ClientThread {
         this.random = random;
     }
 
-    /// Begins with a client that is there already.
+    /// Starts the thread with a client that is already running.
     void start(RemoteClient first) {
         client = first;
         process = scene.history().newProcess();
         start(this::run);
     }
 
-    /// One operation from its beginning to its end.
+    /// Runs one operation.
     ///
-    /// @return false when it was given up: the process is never heard of again
+    /// @return false if its outcome is unknown; the process number must then not be used again
     abstract boolean step(RemoteClient client);
 
     private void run() {
@@ -58,8 +58,8 @@ abstract class RemoteLoad extends ClientThread {
         onReplaced();
     }
 
-    /// The library was there a moment ago; a machine that is too busy to start a process will not
-    /// be for long.
+    /// Starts a new client process. The library is known to be installed, so a failure is
+    /// transient, for example on an overloaded machine, and is retried.
     private void replace() {
         client.close();
         var next = RemoteClient.start(scene.plan(), library, name());
@@ -70,7 +70,8 @@ abstract class RemoteLoad extends ClientThread {
         next.ifPresent(started -> client = started);
     }
 
-    /// A client that knows nothing of what its forerunner was told has taken over.
+    /// Called after a crashed client was replaced. The new client has none of the previous state,
+    /// such as its assignment.
     void onReplaced() {}
 
     final Scene scene() {
@@ -85,7 +86,7 @@ abstract class RemoteLoad extends ClientThread {
         return process;
     }
 
-    /// Ends a client that hangs.
+    /// Stops the thread, and kills the client if it hangs.
     @Override
     public final void close() {
         stop();

@@ -16,8 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 
-/// A consumer of another library, which is assigned every partition and reads on from near the
-/// ends.
+/// A Python consumer that assigns itself all partitions and reads them from near the log end.
 final class RemoteReader extends RemoteLoad {
     private static final int BACK_MAX = 1_000;
     private static final int POLL_MS = 300;
@@ -32,7 +31,7 @@ final class RemoteReader extends RemoteLoad {
     boolean step(RemoteClient client) {
         assigned = assigned || assign(client);
         boolean stays = assigned && poll(client);
-        assigned = stays; // Whoever comes after has to ask for its partitions anew.
+        assigned = stays; // A replacement client needs a new assignment.
         return stays;
     }
 
@@ -82,7 +81,7 @@ final class RemoteReader extends RemoteLoad {
         return true;
     }
 
-    /// `polled chaos-0:3:17=42 …`
+    /// Parses a response such as `polled chaos-0:3:17=42 …`.
     private List<Batch> batches(String answer) {
         var words = answer.split(" ", -1);
         Map<TopicPartition, List<Found>> found = new LinkedHashMap<>();

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 
-/// A producer of another library: one operation at a time, a few records a second.
+/// A Python producer that runs one operation at a time, at a few records per second.
 final class RemoteSender extends RemoteLoad {
     private static final int RECORDS_MAX = 5;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -44,7 +44,9 @@ final class RemoteSender extends RemoteLoad {
         return end(key, values, beganNanos, answer);
     }
 
-    /// @return whether it may go on under its number
+    /// Records the completion of a send.
+    ///
+    /// @return true if the process number may be used again
     private boolean end(int key, long[] values, long beganNanos, String answer) {
         var parts = answer.split(" # ", 2);
         var words = parts[0].split(" ", -1);

@@ -5,7 +5,7 @@ import io.moldau.chaos.timeline.RunClock;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What every client of a run shares.
+/// The state that all clients of a run share.
 ///
 /// @param problems errors that clients received and that fail the run
 record Scene(

@@ -13,11 +13,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.jspecify.annotations.Nullable;
 
-/// One process of a producer, for one key: one operation at a time, so that a partition that stands
-/// still silences nobody but its own lanes.
+/// Sends the records of one producer to one key, one operation at a time. Each instance has its own
+/// process number, so an unavailable partition does not block sends to other partitions.
 ///
-/// The producer's thread begins an operation, its network thread ends it; only one of them has it
-/// at a time.
+/// The application thread starts an operation, and the producer's network thread completes it. Only
+/// one of them accesses the operation at a time.
 final class SendLane {
     private static final long NO_OFFSET = -1;
 
@@ -27,7 +27,7 @@ final class SendLane {
     private volatile boolean busy;
     private volatile @Nullable Thread handingOver;
 
-    /// The operation that is under way.
+    /// The state of the operation in flight.
     private long[] values = {};
 
     private long[] offsets = {};
@@ -46,13 +46,13 @@ final class SendLane {
         return busy;
     }
 
-    /// Sends new values of its key.
+    /// Sends `count` new values.
     void send(Producer<byte[], byte[]> producer, int count) {
         begin(count);
         for (int i = 0; i < count; i++) {
             handOver(producer, i);
         }
-        end(); // Counts for one answer of its own: no callback ends it before all are handed over.
+        end(); // Releases the extra count, which keeps callbacks from completing too early.
     }
 
     private synchronized void begin(int count) {
@@ -94,7 +94,8 @@ final class SendLane {
         }
     }
 
-    /// A failure that comes while `send` has not returned is about a record that never left.
+    /// Returns true during `send` on the calling thread. A record that fails there was never
+    /// transmitted.
     private boolean isHandingOver() {
         return Thread.currentThread().equals(handingOver);
     }
@@ -154,7 +155,8 @@ final class SendLane {
         return mops;
     }
 
-    /// Notes that its client vanished; the next operation is somebody else's. Not while it is busy.
+    /// Records a client crash and switches to a new process number. Must not be called while an
+    /// operation is in flight.
     synchronized void crash() {
         scene.history().crash(process, Notes.NONE);
         process = scene.history().newProcess();

@@ -10,12 +10,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// An idempotent producer with a lane for each key, which sends as often as its rate allows.
+/// A rate-limited idempotent producer with one [SendLane] per key.
 final class Sender extends ClientThread {
     private static final int RECORDS_OF_AN_OPERATION_MAX = 8;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /// What was not sent while nothing could be is not made up for.
+    /// Limits the burst after an outage: unused rate accumulates for at most this time.
     private static final double SAVED_SECONDS_MAX = 0.2;
 
     private final Scene scene;
@@ -40,14 +40,14 @@ final class Sender extends ClientThread {
         }
     }
 
-    /// One client's life: until it crashes or the run ends.
+    /// Runs one producer instance until it crashes or the run ends.
     private void live() {
         var producer = newProducer();
         try {
             sendUntilTheEnd(producer);
             awaitAnswers();
         } finally {
-            // Whatever has no answer yet gets none, as if the process had been killed.
+            // Abort the requests in flight, as if the process had been killed.
             producer.close(Duration.ZERO);
         }
         if (takeCrash()) {

@@ -2,7 +2,7 @@ package io.moldau.chaos.workload;
 
 import java.time.Duration;
 
-/// Waiting for threads of clients.
+/// Joins and sleeps that rethrow an interrupt as an unchecked exception.
 public final class Threads {
     private Threads() {}
 
@@ -15,7 +15,7 @@ public final class Threads {
         }
     }
 
-    /// @return whether it ended in time
+    /// @return true if the thread ended within the timeout
     static boolean join(Thread thread, Duration patience) {
         try {
             return thread.join(patience);

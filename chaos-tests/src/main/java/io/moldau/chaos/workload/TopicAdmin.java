@@ -24,8 +24,8 @@ import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/// An admin that creates, grows and deletes topics and never asks twice: a second attempt would
-/// hide what the first one did.
+/// An admin client that creates topics, adds partitions and deletes topics. It never retries,
+/// because a retry would hide the outcome of the first attempt.
 final class TopicAdmin extends ClientThread {
     private static final int PARTITIONS_MAX = 4;
 
@@ -121,7 +121,8 @@ final class TopicAdmin extends ClientThread {
         }
     }
 
-    /// In the words of the metadata checker, where it says something of the topic.
+    /// Maps an error that reveals the state of the topic to the name that the metadata checker
+    /// expects.
     private static String reason(Throwable failure) {
         return switch (failure) {
             case TopicExistsException _ -> "exists";
@@ -131,8 +132,8 @@ final class TopicAdmin extends ClientThread {
         };
     }
 
-    /// Asks what became of every topic, once all nodes are back and nobody changes anything. Called
-    /// by one admin, after its thread has ended.
+    /// Describes every topic after all nodes have recovered and all changes have stopped. It is
+    /// called on one admin client, after its thread has ended.
     void describeAll(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         for (var topic : names.used()) {
@@ -166,7 +167,7 @@ final class TopicAdmin extends ClientThread {
         admin.close(Duration.ofSeconds(1));
     }
 
-    /// An admin keeps nothing that could be lost with it.
+    /// Does nothing, because an admin client has no state to lose.
     @Override
     public void crash() {}
 

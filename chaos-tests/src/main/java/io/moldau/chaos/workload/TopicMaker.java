@@ -10,14 +10,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 
-/// Makes the topics of a run, before anything goes wrong.
+/// Creates the topics of a run before any fault is injected.
 final class TopicMaker {
-    /// Nodes that have just started may take their time to find a controller.
+    /// Nodes that have just started may need time to elect a controller.
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private TopicMaker() {}
 
-    /// @throws IllegalStateException they cannot be made, or they have no leaders in time
+    /// @throws IllegalStateException if the topics cannot be created or have no leaders in time
     static void make(WorkloadPlan plan, String prefix) {
         var topics =
                 IntStream.range(0, plan.topics())
@@ -35,10 +35,10 @@ final class TopicMaker {
             admin.createTopics(topics).all().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             awaitLeaders(admin, names);
         } catch (ExecutionException | TimeoutException | KafkaException e) {
-            throw new IllegalStateException("cannot make the topics " + names, e);
+            throw new IllegalStateException("cannot create the topics " + names, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while making topics", e);
+            throw new IllegalStateException("interrupted while creating topics", e);
         }
     }
 
@@ -59,7 +59,7 @@ final class TopicMaker {
                     .flatMap(topic -> topic.partitions().stream())
                     .allMatch(partition -> partition.leader() != null);
         } catch (ExecutionException _) {
-            return false; // Whoever answered has not heard of them yet.
+            return false; // The responding broker does not have the topics yet.
         }
     }
 }

@@ -5,8 +5,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/// Names for topics that admins create and delete: each is in use for a short time and by few
-/// operations, so that all of them can be judged. Any thread may ask.
+/// Generates the names of the topics that admin clients create and delete. Each name is used
+/// briefly and by few operations, which keeps the linearizability check tractable. Thread-safe.
 final class TopicNames {
     private static final int OPERATIONS_OF_A_NAME = 12;
     private static final int NAMES_AT_ONCE = 2;
@@ -27,7 +27,7 @@ final class TopicNames {
         return prefix + number;
     }
 
-    /// All that may have been used.
+    /// Returns all names that may have been used.
     List<String> used() {
         int rounds = operations.get() / (OPERATIONS_OF_A_NAME * NAMES_AT_ONCE) + 1;
         return operations.get() == 0

@@ -24,7 +24,8 @@ final class TransactionalCommits implements AutoCloseable {
         this.name = name;
     }
 
-    /// @throws KafkaException the offsets may not be committed; the next call uses a new producer
+    /// @throws KafkaException if the offsets may not have been committed; the next call uses a new
+    ///     producer
     void commit(Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata member) {
         try {
             if (producer == null) {

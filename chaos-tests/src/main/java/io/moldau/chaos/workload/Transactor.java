@@ -22,13 +22,13 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// A transactional producer with a consumer of committed records beside it: some records for some
-/// partitions in each transaction, mostly a poll among them, and then all of it or nothing.
+/// A transactional producer paired with a `read_committed` consumer. Each transaction sends a few
+/// records to random partitions and usually includes a poll.
 ///
-/// Now and then it gives a transaction up, and now and then its successor comes before it has
-/// committed.
+/// Some transactions are aborted, and in some the producer is fenced by a successor before it
+/// commits.
 final class Transactor extends ClientThread {
-    /// So many share the records that a run may send in a second.
+    /// The number of transactional clients, which share the record rate of the run.
     static final int COUNT = 4;
 
     private static final int SENDS_MAX = 5;
@@ -41,7 +41,7 @@ final class Transactor extends ClientThread {
     private final Scene scene;
     private final Random random;
 
-    /// What is sent in one transaction, and where it came to be.
+    /// A record of the current transaction, and the result of its send.
     private record Sending(Send send, Future<RecordMetadata> answer) {}
 
     Transactor(Scene scene, String name, long seed) {
@@ -58,7 +58,8 @@ final class Transactor extends ClientThread {
             try {
                 live(producer, consumer);
             } finally {
-                // As if the process had been killed: what is open is for the broker to end.
+                // Close as if the process had been killed; the broker must abort an open
+                // transaction.
                 producer.close(Duration.ZERO);
                 consumer.close(CloseOptions.timeout(Duration.ZERO));
             }
@@ -78,13 +79,14 @@ final class Transactor extends ClientThread {
                 new ByteArrayDeserializer());
     }
 
-    /// Until the client crashes, is fenced or must not go on, or the run ends.
+    /// Runs transactions until the client crashes, is fenced or gets a fatal error, or the run
+    /// ends.
     private void live(
             KafkaProducer<byte[], byte[]> producer, KafkaConsumer<byte[], byte[]> consumer) {
         try {
             producer.initTransactions();
         } catch (KafkaException _) {
-            return; // Nothing was begun: another one tries.
+            return; // No operation has started; a new producer retries.
         }
         int process = scene.history().newProcess();
         assign(consumer, process);
@@ -113,7 +115,7 @@ final class Transactor extends ClientThread {
         scene.history().complete(process, Stage.OK, "assign", value, Notes.NONE);
     }
 
-    /// @return whether the producer can go on under this process
+    /// @return true if the producer and its process number may be used again
     private boolean transact(
             List<Send> sends,
             KafkaProducer<byte[], byte[]> producer,
@@ -174,7 +176,8 @@ final class Transactor extends ClientThread {
         return ((Value.Mops) PollStep.valueOf(scene.keys(), records)).mops();
     }
 
-    /// Nothing of it was ever to be committed, whatever becomes of the request to abort it.
+    /// Aborts the transaction. It is recorded as failed even if the abort fails, because no commit
+    /// was requested.
     private boolean giveUp(
             KafkaProducer<byte[], byte[]> producer, int process, List<Mop> asked, Exception why) {
         boolean aborted = true;
@@ -184,12 +187,13 @@ final class Transactor extends ClientThread {
             aborted = false;
         }
         scene.meter().onFailed();
-        var notes = why == null ? Notes.ofError("its own wish") : Notes.ofError(why.toString());
+        var notes = why == null ? Notes.ofError("aborted by the workload") : Notes.ofError(why.toString());
         scene.history().complete(process, Stage.FAIL, "txn", new Value.Mops(asked), notes);
         return aborted;
     }
 
-    /// A producer with the same name begins, while this one is about to commit.
+    /// Initializes another producer with the same transactional id, which fences this one just
+    /// before it commits.
     private boolean comeAgain() {
         try (var successor = newProducer()) {
             successor.initTransactions();
@@ -199,7 +203,8 @@ final class Transactor extends ClientThread {
         }
     }
 
-    /// @param succeeded whether another producer has the name by now: then it must fail
+    /// @param succeeded true if a successor has fenced the producer, in which case the commit must
+    ///     fail
     private boolean commit(
             KafkaProducer<byte[], byte[]> producer,
             int process,

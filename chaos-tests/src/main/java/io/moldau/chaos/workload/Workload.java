@@ -19,19 +19,20 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// The clients of a run, from its first record to the last read.
+/// Runs the clients of a run, from the first record to the final read.
 public final class Workload implements AutoCloseable {
     private static final int READERS = 2;
     private static final int LAST_READERS = 3;
     private static final int RECORDS_OF_A_SENDER = 1_000;
 
-    /// What a log does not have so long after the cluster was whole, it has lost.
+    /// A record that is still missing from a log this long after the cluster has recovered is
+    /// considered lost.
     private static final Duration LOST_AFTER = Duration.ofSeconds(20);
 
-    /// Longer than a transactional producer waits for anything.
+    /// Longer than any timeout of a transactional producer.
     private static final Duration CHOSEN_WITHIN = Duration.ofSeconds(45);
 
-    /// Topics that are made for the records of a run.
+    /// The name prefix of the topics that hold the records of a run.
     private static final String TOPIC_PREFIX = "chaos-";
 
     private final WorkloadPlan plan;
@@ -67,9 +68,9 @@ public final class Workload implements AutoCloseable {
         observer = new StallObserver(scene);
     }
 
-    /// Makes the topics and starts every client.
+    /// Creates the topics and starts all clients.
     ///
-    /// @throws IllegalStateException the topics cannot be made
+    /// @throws IllegalStateException if the topics cannot be created
     public static Workload start(WorkloadPlan plan, RunClock clock) {
         TopicMaker.make(plan, TOPIC_PREFIX);
         var workload = new Workload(plan, clock);
@@ -111,19 +112,19 @@ public final class Workload implements AutoCloseable {
         return plan.kinds().contains(WorkloadKind.GROUP) ? progress.lag() : 0;
     }
 
-    /// Topics whose partitions may be moved, whose leaders may be changed.
+    /// Returns the topics whose partitions faults may reassign and elect leaders for.
     public List<LoadTopic> topics() {
         return topics;
     }
 
-    /// Asks one client to vanish; another takes its place soon.
+    /// Requests that one client crash. It restarts shortly afterwards.
     ///
-    /// @return who, empty when there is none
+    /// @return the name of the client, or an empty string if there is none
     public String crashOne(long seed) {
         return crew.crashOne(new Random(seed));
     }
 
-    /// Writes a fault into the history, once it is over, as Jepsen's nemesis would.
+    /// Records a fault in the history after it has ended, as Jepsen's nemesis does.
     public void noteFault(FaultSpan fault) {
         var said = new LinkedHashMap<Object, Object>();
         said.put(new Keyword("target"), fault.target());
@@ -134,15 +135,15 @@ public final class Workload implements AutoCloseable {
                 Operation.NEMESIS, Stage.INFO, fault.kind(), new Value.Other(said), Notes.NONE);
     }
 
-    /// The last whole second.
+    /// Returns the sample of the last full second.
     public LoadSample sample() {
         return scene.meter().last();
     }
 
-    /// Lets nobody send any more, waits for the answers, lets the group catch up and reads
-    /// everything from the beginning. The cluster must be whole by now.
+    /// Stops the producers, waits for outstanding responses, lets the group catch up, and reads all
+    /// partitions from the beginning. All replicas must be in sync.
     ///
-    /// @param timeout for catching up, and again for reading
+    /// @param timeout applies separately to catching up and to reading
     public WorkloadResult finish(Duration timeout) {
         if (plan.kinds().contains(WorkloadKind.TXN)) {
             awaitRecordsEverywhere();
@@ -164,8 +165,9 @@ public final class Workload implements AutoCloseable {
                 List.copyOf(scene.problems()));
     }
 
-    /// Transactions choose their partitions by chance: one that none has come to since the last
-    /// fault would be taken for one that has not recovered.
+    /// Waits until every partition has acknowledged another record. Transactions choose partitions
+    /// at random, and a partition without a send since the last fault would be reported as not
+    /// recovered.
     private void awaitRecordsEverywhere() {
         long deadlineNanos = System.nanoTime() + CHOSEN_WITHIN.toNanos();
         for (int key = 0; key < scene.keys().size(); key++) {
@@ -207,7 +209,7 @@ public final class Workload implements AutoCloseable {
         return reads.stream().allMatch(LastRead::complete);
     }
 
-    /// Ends every client that is still there, and the histories.
+    /// Closes all remaining clients and the histories.
     @Override
     public void close() {
         crew.close();
@@ -217,7 +219,7 @@ public final class Workload implements AutoCloseable {
         metadataHistory.close();
     }
 
-    /// The run's one clock.
+    /// Returns the clock that all parts of the run share.
     public RunClock clock() {
         return clock;
     }

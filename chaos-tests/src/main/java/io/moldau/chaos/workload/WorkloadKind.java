@@ -7,34 +7,34 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// What clients do in a run.
+/// The workloads that a run can include.
 public enum WorkloadKind {
-    /// Idempotent producers, and consumers that are assigned their partitions.
+    /// Idempotent producers, and consumers with manually assigned partitions.
     ASSIGN,
-    /// A group that subscribes, and commits after every poll.
+    /// A consumer group that commits after every poll.
     GROUP,
-    /// Transactional producers that write to several partitions at once, commit, abort and succeed
-    /// each other.
+    /// Transactional producers that write to several partitions, commit, abort and fence each
+    /// other.
     TXN,
-    /// Topics that are created, grown, described and deleted.
+    /// Admin clients that create, describe and delete topics and add partitions.
     METADATA,
-    /// Producers and consumers of librdkafka, through `confluent_kafka`, where it is installed.
+    /// A librdkafka producer and consumer, if `confluent_kafka` is installed.
     LIBRDKAFKA,
-    /// Producers and consumers of kafka-python, where it is installed.
+    /// A kafka-python producer and consumer, if the library is installed.
     KAFKA_PYTHON;
 
-    /// As the command line names it.
+    /// Returns the name that is used on the command line.
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// What is done when nobody says otherwise. Transactions go beside all others but the consumers
-    /// of kafka-python, which read what was aborted too.
+    /// Returns the default workloads. [#TXN] is excluded because it cannot be combined with the
+    /// kafka-python consumer, which also reads aborted records.
     public static Set<WorkloadKind> usual() {
         return EnumSet.complementOf(EnumSet.of(TXN));
     }
 
-    /// @throws IllegalArgumentException a name that is none; the message lists those that are
+    /// @throws IllegalArgumentException if a name is unknown; the message lists the valid names
     public static Set<WorkloadKind> of(List<String> labels) {
         return labels.stream()
                 .map(WorkloadKind::of)
@@ -47,7 +47,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no workload '%s'; there are %s".formatted(label, labels())));
+                                "unknown workload '%s'; valid workloads are %s".formatted(label, labels())));
     }
 
     private static String labels() {

@@ -5,16 +5,16 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
-/// What the clients of a run begin with.
+/// The configuration of a workload.
 ///
-/// @param bootstrap addresses as clients take them
-/// @param folder where the histories are written; exists
-/// @param seed decides what every client does, though not when the cluster answers
-/// @param recordsPerSecond of all producers together, at most
-/// @param topics how many topics with records
-/// @param partitions of each
-/// @param replicationFactor of each
-/// @param topicSettings of each, such as `min.insync.replicas`
+/// @param bootstrap the value of `bootstrap.servers`
+/// @param folder an existing directory for the histories
+/// @param seed determines the choices of every client, but not the timing of responses
+/// @param recordsPerSecond the maximum rate of all producers combined
+/// @param topics the number of topics to produce to
+/// @param partitions the number of partitions per topic
+/// @param replicationFactor the replication factor of each topic
+/// @param topicSettings the configuration of each topic, such as `min.insync.replicas`
 /// @param security client settings for TLS and SASL; empty for plaintext
 public record WorkloadPlan(
         String bootstrap,
@@ -33,8 +33,8 @@ public record WorkloadPlan(
         security = Map.copyOf(security);
     }
 
-    /// How long a `read_committed` consumer may stall by the settings of the clients: an abandoned
-    /// transaction blocks it until it times out.
+    /// Returns how long a `read_committed` consumer may stall, given the client settings. An
+    /// abandoned transaction blocks the consumer until the transaction times out.
     public Duration stallAllowance() {
         return Duration.ofMillis(ClientSettings.FAILOVER_MS)
                 .plusMillis(

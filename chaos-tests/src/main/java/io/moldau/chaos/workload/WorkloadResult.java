@@ -5,14 +5,16 @@ import io.moldau.chaos.timeline.Stall;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What the clients of a run leave behind.
+/// The result of a workload.
 ///
-/// @param history what producers and consumers saw, one EDN map a line
-/// @param metadataHistory what admins saw, the same; no operations in it when none were asked for
-/// @param seconds one sample for each second
-/// @param skipped what was asked for and could not be done, each with its reason
-/// @param readToTheEnd whether the last read got to the last acknowledged offset of every partition
-/// @param stalls of a `read_committed` consumer of all partitions
+/// @param history the history of the producers and consumers
+/// @param metadataHistory the history of the admin clients; it has no operations if that workload
+///     did not run
+/// @param seconds one sample per second
+/// @param skipped the requested workloads that were skipped, each with its reason
+/// @param readToTheEnd whether the final read reached the last acknowledged offset of every
+///     partition
+/// @param stalls the stalls of a `read_committed` consumer of all partitions
 /// @param problems errors that clients received and that fail the run
 public record WorkloadResult(
         Path history,

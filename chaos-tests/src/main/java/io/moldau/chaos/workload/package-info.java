@@ -1,9 +1,8 @@
-/// The clients of a run: what they do, and how they write down what they saw.
+/// The workload of a run: producers, consumers and admin clients that use unmodified client
+/// libraries and record their operations in the history.
 ///
-/// What lives here: producers, consumers and admins on stock client libraries, seeded and bounded
-/// in rate, each with process numbers of its own in the history. What it may touch: client
-/// libraries, `chaos.history` and `chaos.timeline`; never a broker's classes. Who calls it: the
-/// run, which does the faults meanwhile.
+/// Each client is seeded and rate-limited, and has its own process numbers. The package does not
+/// use broker classes.
 @NullMarked
 package io.moldau.chaos.workload;
 

@@ -1,12 +1,12 @@
-"""A producer and consumer of another library, led line by line over standard input.
+"""A producer and consumer for Python client libraries, controlled by a line protocol on standard input.
 
-    send TOPIC PARTITION VALUE...        -> sent (OFFSET | - | !)... [# what went wrong]
+    send TOPIC PARTITION VALUE...        -> sent (OFFSET | - | !)... [# ERROR]
     assign TOPIC:PARTITION:OFFSET...     -> assigned
     poll MILLISECONDS                    -> polled TOPIC:PARTITION:OFFSET=VALUE...
     quit
 
-An offset of - is unknown, ! is certainly not kept. Anything that goes wrong otherwise: failed REASON.
-The history is written by whoever leads it.
+In a send response, - means that the outcome is unknown and ! that the record definitely failed.
+Any other error gives the response "failed REASON". The parent process writes the history.
 """
 import sys
 
@@ -39,30 +39,30 @@ class Librdkafka:
     def send(self, topic, partition, values):
         if self.producer is None:
             self.producer = self.lib.Producer(self.producer_settings)
-        answers = ["-"] * len(values)
+        results = ["-"] * len(values)
         errors = []
 
-        def answered(place):
+        def delivery_callback(index):
             def callback(error, message):
                 if error is None:
-                    answers[place] = str(message.offset())
+                    results[index] = str(message.offset())
                 else:
                     errors.append(str(error))
             return callback
 
-        for place, value in enumerate(values):
+        for index, value in enumerate(values):
             try:
-                self.producer.produce(topic, record(value), partition=partition, on_delivery=answered(place))
+                self.producer.produce(topic, record(value), partition=partition, on_delivery=delivery_callback(index))
             except (BufferError, self.lib.KafkaException) as e:
-                answers[place] = "!"
+                results[index] = "!"
                 errors.append(str(e))
         self.producer.flush(DELIVERY_TIMEOUT_MS / 1000 + 10)
-        return answers, errors
+        return results, errors
 
-    def assign(self, places):
+    def assign(self, positions):
         if self.consumer is None:
             self.consumer = self.lib.Consumer(self.consumer_settings)
-        self.consumer.assign([self.lib.TopicPartition(t, p, o) for t, p, o in places])
+        self.consumer.assign([self.lib.TopicPartition(t, p, o) for t, p, o in positions])
 
     def poll(self, ms):
         for message in self.consumer.consume(500, ms / 1000):
@@ -82,7 +82,7 @@ class KafkaPython:
         self.consumer = None
 
     def new_producer(self):
-        # Without idempotence nothing is sent twice: a lost answer stays one.
+        # Retries are disabled, because without idempotence a retry after a lost response writes a duplicate.
         return self.lib.KafkaProducer(
             bootstrap_servers=self.bootstrap, client_id=self.name, acks="all", retries=0,
             max_in_flight_requests_per_connection=1, max_block_ms=5000, metadata_max_age_ms=10000)
@@ -90,30 +90,30 @@ class KafkaPython:
     def send(self, topic, partition, values):
         if self.producer is None:
             self.producer = self.new_producer()
-        answers = ["-"] * len(values)
+        results = ["-"] * len(values)
         errors = []
         futures = []
-        for place, value in enumerate(values):
+        for index, value in enumerate(values):
             try:
-                futures.append((place, self.producer.send(topic, record(value), partition=partition)))
+                futures.append((index, self.producer.send(topic, record(value), partition=partition)))
             except Exception as e:
-                answers[place] = "!"
+                results[index] = "!"
                 errors.append(repr(e))
-        for place, future in futures:
+        for index, future in futures:
             try:
-                answers[place] = str(future.get(timeout=DELIVERY_TIMEOUT_MS / 1000).offset)
+                results[index] = str(future.get(timeout=DELIVERY_TIMEOUT_MS / 1000).offset)
             except Exception as e:
                 errors.append(repr(e))
-        return answers, errors
+        return results, errors
 
-    def assign(self, places):
+    def assign(self, positions):
         if self.consumer is None:
             self.consumer = self.lib.KafkaConsumer(
                 bootstrap_servers=self.bootstrap, client_id=self.name, enable_auto_commit=False,
                 auto_offset_reset="earliest", metadata_max_age_ms=10000)
-        partitions = [self.lib.TopicPartition(t, p) for t, p, _ in places]
+        partitions = [self.lib.TopicPartition(t, p) for t, p, _ in positions]
         self.consumer.assign(partitions)
-        for partition, (_, _, offset) in zip(partitions, places):
+        for partition, (_, _, offset) in zip(partitions, positions):
             self.consumer.seek(partition, offset)
 
     def poll(self, ms):
@@ -122,18 +122,18 @@ class KafkaPython:
                 yield partition.topic, partition.partition, r.offset, r.value
 
 
-def answer(client, line):
+def handle_request(client, line):
     words = line.split()
     if words[0] == "send":
-        answers, errors = client.send(words[1], int(words[2]), words[3:])
+        results, errors = client.send(words[1], int(words[2]), words[3:])
         tail = " # " + errors[0].replace("\n", " ") if errors else ""
-        return "sent " + " ".join(answers) + tail
+        return "sent " + " ".join(results) + tail
     if words[0] == "assign":
-        places = [word.rsplit(":", 2) for word in words[1:]]
-        client.assign([(t, int(p), int(o)) for t, p, o in places])
+        positions = [word.rsplit(":", 2) for word in words[1:]]
+        client.assign([(t, int(p), int(o)) for t, p, o in positions])
         return "assigned"
-    found = client.poll(int(words[1]))
-    return "polled " + " ".join("%s:%d:%d=%s" % (t, p, o, v.decode().strip()) for t, p, o, v in found)
+    records = client.poll(int(words[1]))
+    return "polled " + " ".join("%s:%d:%d=%s" % (t, p, o, v.decode().strip()) for t, p, o, v in records)
 
 
 def main():
@@ -148,7 +148,7 @@ def main():
         if line.strip() == "quit":
             return
         try:
-            print(answer(client, line), flush=True)
+            print(handle_request(client, line), flush=True)
         except Exception as e:
             print("failed %s" % repr(e).replace("\n", " "), flush=True)
 

@@ -11,7 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// Judges a history of sends and polls by comparing everything with everything.
+/// A reference checker for histories of sends and polls that compares all pairs of records.
 final class DullChecker {
     private final List<Seen> acknowledged = new ArrayList<>();
     private final List<Seen> read = new ArrayList<>();
@@ -19,7 +19,7 @@ final class DullChecker {
     private final List<Seen> failed = new ArrayList<>();
     private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
 
-    /// A record, as some process saw it; offset -1 when it did not see that.
+    /// A record as one process observed it. The offset is -1 if it is unknown.
     private record Seen(int process, long key, long value, long offset) {
         private boolean isRecord(Seen other) {
             return key == other.key && value == other.value;
@@ -69,7 +69,7 @@ final class DullChecker {
                                                             found.offset()));
                                         }));
                 default -> {
-                    // A poll without an answer.
+                    // A poll without a result.
                 }
             }
         }

@@ -11,7 +11,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 class HistoryCheckerPropertyTest {
-    /// The streaming checker finds what comparing everything with everything finds.
+    /// The streaming checker finds the same kinds of anomalies as the pairwise reference checker.
     @Property(tries = 200)
     void findsWhatTheDullCheckerFinds(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int operations) {

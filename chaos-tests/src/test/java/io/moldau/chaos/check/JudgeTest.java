@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Each bad history was made by hand and shows one anomaly and no other.
+/// Each invalid history is a fixed test resource that contains exactly one kind of anomaly.
 class JudgeTest {
     @TempDir private Path folder;
 
@@ -69,7 +69,7 @@ class JudgeTest {
         // then
         assertThat(lost.detail())
                 .isEqualTo(
-                        "value 7 of key 1 was acknowledged at offset 0; nobody got it, the highest offset read is 1");
+                        "value 7 of key 1 was acknowledged at offset 0 but never read; the highest offset read is 1");
         assertThat(lost.excerpt())
                 .containsExactly(
                         "{:index 0, :time 1000000, :process 0, :type :invoke, :f :send, :value [[:send 1 7]]}",
@@ -134,7 +134,7 @@ class JudgeTest {
     @Test
     void aPartitionIsUnavailableFromItsFirstUnansweredSendToTheNextAcknowledgement()
             throws IOException {
-        // given: a send is given up after two seconds, and the next one is acknowledged at 3.5.
+        // given: a send times out after two seconds, and the next one is acknowledged at 3.5 s
         var history =
                 written(
                         """

@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.IntRange;
 class LinearizationPropertyTest {
     private static final List<Ask> ASKS = List.of(Ask.values());
 
-    /// Trying every order one after the other gives the same verdict.
+    /// The checker agrees with an exhaustive search of all orders.
     @Property(tries = 200)
     void findsAnOrderWhereThereIsOne(@ForAll long seed, @ForAll @IntRange(max = 6) int count) {
         // given
@@ -64,7 +64,7 @@ class LinearizationPropertyTest {
         };
     }
 
-    /// Every way to go on from `done`.
+    /// Tries every order of the operations that are not in `done`.
     private static boolean existsOrder(
             List<TopicOperation> operations, List<TopicOperation> done, int partitions) {
         var rest = operations.stream().filter(op -> !holds(done, op)).toList();
@@ -85,7 +85,7 @@ class LinearizationPropertyTest {
         return false;
     }
 
-    /// Equal operations are different ones.
+    /// Compares by identity, because two distinct operations may be equal.
     @SuppressWarnings("ReferenceEquality")
     private static boolean holds(List<TopicOperation> done, TopicOperation operation) {
         return done.stream().anyMatch(other -> other == operation);

@@ -14,9 +14,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 class PrimitivesPropertyTest {
-    /// What a map with boxes keeps, these keep without them.
+    /// The primitive collections behave like a `HashMap`.
     @Property(tries = 200)
-    void keepWhatAMapKeeps(@ForAll("places") List<Long> places) {
+    void keepWhatAMapKeeps(@ForAll("indexes") List<Long> places) {
         // given
         Map<Long, Long> boxed = new HashMap<>();
         var map = new LongMap();
@@ -38,9 +38,9 @@ class PrimitivesPropertyTest {
         assertThat(paged.get(12_345)).isEqualTo(boxed.getOrDefault(12_345L, PagedLongs.ABSENT));
     }
 
-    /// Marks add up, and every marked place is shown once.
+    /// Flags accumulate, and each index with a flag is visited once.
     @Property(tries = 200)
-    void marksAddUp(@ForAll("places") List<Long> places) {
+    void marksAddUp(@ForAll("indexes") List<Long> places) {
         // given
         Map<Long, Integer> boxed = new TreeMap<>();
         var marks = new PagedMarks();
@@ -63,7 +63,7 @@ class PrimitivesPropertyTest {
     }
 
     @Provide
-    Arbitrary<List<Long>> places() {
+    Arbitrary<List<Long>> indexes() {
         var near = Arbitraries.longs().between(0, 20_000);
         return Arbitraries.oneOf(near, near, Arbitraries.longs()).list().ofMaxSize(60);
     }

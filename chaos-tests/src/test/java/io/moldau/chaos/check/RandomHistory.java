@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/// Clients of a broker that keeps a log for each of two keys, and now and then does not.
+/// Generates the history of clients of a model broker that has two partitions and occasionally
+/// violates its guarantees.
 final class RandomHistory {
     private static final int PROCESSES = 3;
     private static final int KEYS = 2;
@@ -33,7 +34,7 @@ final class RandomHistory {
 
     private RandomHistory(long seed) {
         random = new Random(seed);
-        mischief = random.nextInt(30); // In a hundred; some brokers behave.
+        mischief = random.nextInt(30); // 0 gives a correct broker.
     }
 
     static List<Operation> of(long seed, int operations) {

@@ -11,10 +11,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// `moldau chaos run` as an operator runs it: three nodes, every kind of fault, nothing is found.
+/// Runs the `moldau chaos run` command with three nodes and all fault kinds, and expects no
+/// anomalies.
 ///
-/// System properties: `moldau.chaos.minutes` (2) of faults; `moldau.chaos.nodes` (3), or several
-/// numbers, one cluster after the other; `moldau.chaos.seed` for one that is to be told again.
+/// System properties: `moldau.chaos.minutes` (2) is the duration of fault injection;
+/// `moldau.chaos.nodes` (3) is a comma-separated list of cluster sizes to test in sequence;
+/// `moldau.chaos.seed` selects the fault schedule.
 class ChaosRunIT {
     private static final String MINUTES = System.getProperty("moldau.chaos.minutes", "2");
     private static final String SEED = System.getProperty("moldau.chaos.seed", "5");
@@ -50,7 +52,7 @@ class ChaosRunIT {
         assertThat(run.output()).contains("chaos: passed");
         assertThat(run.exitStatus()).isZero();
         assertThat(Files.readString(out.resolve("report.html"))).contains("</html>");
-        assertThat(Pattern.compile("undone after").matcher(run.output()).results().count())
+        assertThat(Pattern.compile("reverted after").matcher(run.output()).results().count())
                 .as("faults")
                 .isGreaterThanOrEqualTo((long) (2 * Double.parseDouble(MINUTES)));
     }

@@ -14,16 +14,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 
-/// A bug for real processes: one class of the broker is compiled anew with a line changed, and
-/// comes before the right one on the class path.
+/// A deliberate bug for tests with real processes. One broker class is recompiled with a changed
+/// source fragment and placed first on the class path.
 ///
-/// @param label names it
-/// @param source the class's file, from the top of the checkout
-/// @param right what the line is; it must be there once
-/// @param wrong what it becomes
-/// @param faults that bring it to light
-/// @param names anomalies of which at least one must be reported
-/// @param settings of the brokers, as `KEY=VALUE`, that it takes to show within a minute
+/// @param label a description of the bug
+/// @param source the path of the source file, relative to the repository root
+/// @param right the original fragment, which must occur exactly once
+/// @param wrong the replacement
+/// @param faults the faults that expose the bug
+/// @param names the expected anomalies, of which at least one must be reported
+/// @param settings the broker settings, as `KEY=VALUE`, that are needed to expose the bug within a
+///     minute
 record PlantedBug(
         String label,
         String source,
@@ -38,7 +39,7 @@ record PlantedBug(
     static final List<PlantedBug> ALL =
             List.of(
                     new PlantedBug(
-                            "acknowledges before the replicas have it",
+                            "acknowledges before replication",
                             PARTITION + "Appends.java",
                             "if (endOffset <= (all ? replica.highWatermark() : keeper.promisedEnd())) {",
                             "if (endOffset <= keeper.promisedEnd()) {",
@@ -46,7 +47,7 @@ record PlantedBug(
                             List.of("lost-write"),
                             List.of()),
                     new PlantedBug(
-                            "forgets what producers have sent",
+                            "does not detect duplicate batches",
                             "raft-log/src/main/java/io/moldau/log/ProducerStates.java",
                             """
                                     var entry = entries.get(producerId);
@@ -68,7 +69,7 @@ record PlantedBug(
                             List.of("duplicate"),
                             List.of()),
                     new PlantedBug(
-                            "lets consumers read what is not committed",
+                            "lets consumers read beyond the high watermark",
                             PARTITION + "Partition.java",
                             "log(), highWatermark(), leadership(), !replica.leads(), replica::mayReadAt);",
                             "log(), log().logEndOffset(), leadership(), !replica.leads(), replica::mayReadAt);",
@@ -76,7 +77,7 @@ record PlantedBug(
                             List.of("inconsistent-offsets", "aborted-read", "unseen"),
                             List.of()),
                     new PlantedBug(
-                            "lets a former leader keep what its successor does not have",
+                            "does not truncate the divergent log of a former leader",
                             REPLICATION + "LeaderReplica.java",
                             "return here.epoch() < lastFetchedEpoch || here.endOffset() < fetchOffset ? here : null;",
                             "return null;",
@@ -84,7 +85,7 @@ record PlantedBug(
                             List.of("inconsistent-offsets", "lost-write"),
                             List.of()),
                     new PlantedBug(
-                            "elects whoever lives",
+                            "elects a live replica outside the ISR",
                             "metadata-quorum/src/main/java/io/moldau/metadata/placement/LeaderChoice.java",
                             "if (isr.contains(replica) && alive.test(replica)) {",
                             "if (alive.test(replica)) {",
@@ -92,7 +93,7 @@ record PlantedBug(
                             List.of("lost-write", "inconsistent-offsets"),
                             List.of("replica.lag.time.max.ms=500")),
                     new PlantedBug(
-                            "does not keep every committed offset",
+                            "drops some offset commits",
                             "metadata-quorum/src/main/java/io/moldau/metadata/OffsetTable.java",
                             "if (topic != null && topic.hasPartition(rows.partition(0))) {",
                             "if (topic != null && rows.get(rows.partition(0)).offset() % 4 != 0) {",
@@ -100,9 +101,9 @@ record PlantedBug(
                             List.of("commit-went-back"),
                             List.of()));
 
-    /// Makes a `moldau` that has the bug.
+    /// Builds a `moldau` that has the bug.
     ///
-    /// @return a script that takes the place of the executable
+    /// @return a script to use as the executable
     Path plant(Path folder) {
         try {
             var classes = Files.createDirectories(folder.resolve("classes"));
@@ -132,15 +133,15 @@ record PlantedBug(
         return Files.writeString(changed, changedText(Acceptance.checkout()));
     }
 
-    /// The class with the bug.
+    /// Returns the source text with the bug.
     ///
-    /// @throws IllegalStateException it cannot be planted any more
+    /// @throws IllegalStateException if the original fragment does not occur exactly once
     String changedText(Path checkout) throws IOException {
         var text = Files.readString(checkout.resolve(source));
         int at = text.indexOf(right);
         if (at < 0 || text.indexOf(right, at + 1) >= 0) {
             throw new IllegalStateException(
-                    "%s no longer has this line once: %s".formatted(source, right));
+                    "%s must contain this fragment exactly once: %s".formatted(source, right));
         }
         return text.replace(right, wrong);
     }
@@ -160,7 +161,7 @@ record PlantedBug(
                                 classes.toString(),
                                 changed.toString());
         if (status != 0) {
-            throw new IllegalStateException("does not compile: " + changed);
+            throw new IllegalStateException("failed to compile " + changed);
         }
     }
 

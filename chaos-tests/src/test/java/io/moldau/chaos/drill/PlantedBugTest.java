@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 class PlantedBugTest {
-    /// Whoever rewrites the line has to plant the bug anew.
+    /// Fails if a change to the broker source requires an update of the planted bug.
     @ParameterizedTest
     @FieldSource("io.moldau.chaos.drill.PlantedBug#ALL")
     @FieldSource("io.moldau.chaos.drill.PlantedTransactionBugs#ALL")

@@ -18,12 +18,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A broken broker is caught, and what is wrong with it is called by its name: bugs are planted in
-/// real processes, one at a time.
+/// Verifies that a run detects a faulty broker and reports the expected anomaly. Bugs are planted
+/// in real processes, one at a time.
 ///
-/// System properties: `moldau.chaos.mutants` (1), how many of the bugs are tried, or
-/// `moldau.chaos.mutant`, the place of the only one; `moldau.chaos.mutant.seconds` (40) of faults
-/// for each, and again with another seed up to `moldau.chaos.mutant.tries` (3) times.
+/// System properties: `moldau.chaos.mutants` (1) is the number of bugs to test, and
+/// `moldau.chaos.mutant` selects a single bug by index; `moldau.chaos.mutant.seconds` (40) is the
+/// duration of fault injection per attempt; `moldau.chaos.mutant.tries` (3) is the maximum number
+/// of attempts, each with a different seed.
 class PlantedBugsIT {
     private static final int BUGS = Integer.getInteger("moldau.chaos.mutants", 1);
     private static final int ONLY = Integer.getInteger("moldau.chaos.mutant", -1);

@@ -2,8 +2,8 @@ package io.moldau.chaos.drill;
 
 import java.util.List;
 
-/// Faults of transactions that a release had, as source changes that the simulation must find. Each
-/// [PlantedBug#names] has a part of the expected violation's message.
+/// Transaction bugs of an earlier release, as source changes that the simulation must detect. For
+/// each, [PlantedBug#names] holds a part of the expected violation message.
 final class PlantedTransactionBugs {
     private static final String METADATA = "metadata-quorum/src/main/java/io/moldau/metadata/";
     private static final String TXN = "broker/src/main/java/io/moldau/broker/txn/";
@@ -32,7 +32,7 @@ final class PlantedTransactionBugs {
                             "if (partition.hasOpenTransaction(transaction.producer()) && id == null) {",
                             "is still open after"),
                     bug(
-                            "checks time-outs every ten seconds",
+                            "checks timeouts every ten seconds",
                             TXN + "TransactionCoordinator.java",
                             "TIMEOUT_CHECK_MS_MAX = 1_000;",
                             "TIMEOUT_CHECK_MS_MAX = 10_000;",

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// A run that is told to end, as Ctrl-C does, ends in order: its faults are undone, what there is
-/// gets read back, judged and told, and no process stays behind.
+/// A run that receives a termination signal, as from Ctrl-C, shuts down cleanly: it reverts its
+/// faults, performs the final read, checks and reports the history, and leaves no process running.
 class StoppedRunIT {
-    /// Some seconds of operations, and with them some faults.
+    /// Corresponds to several seconds of operations, in which some faults are injected.
     private static final long HISTORY_BYTES = 400_000;
 
     private static final Duration ENDS_WITHIN = Duration.ofMinutes(3);

@@ -6,11 +6,12 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A quorum that was left with one voter lost everything with that one's disk.
+/// A removed voter must reliably be added back. A quorum that is left with one voter loses all
+/// metadata if that voter loses its disk.
 class AdminHarmTest {
     private static final String VOTES = "DuplicateVoterException";
 
-    /// The answers that are left; the last one is given again and again.
+    /// Returns a queue of responses, of which the last is repeated indefinitely.
     private static ArrayDeque<String> answers(String... given) {
         return new ArrayDeque<>(List.of(given));
     }
@@ -22,7 +23,7 @@ class AdminHarmTest {
 
     @Test
     void aVoterIsAddedUntilTheLeaderSaysThatItVotes() throws InterruptedException {
-        // A removal that was still under way takes it out once more.
+        // A removal that was still in flight removes the voter again.
         var answers = answers("TimeoutException", VOTES, VOTES, "", VOTES);
 
         assertThat(isTold(answers)).isTrue();

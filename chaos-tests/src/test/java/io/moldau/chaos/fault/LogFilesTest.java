@@ -25,7 +25,7 @@ class LogFilesTest {
     @TempDir private Path data;
     private Path folder;
 
-    /// Ten batches of one record each in two segments, of which the first seven are synced.
+    /// Writes ten single-record batches in two segments. The first seven batches are synced.
     @BeforeEach
     void fill() throws IOException {
         folder = Files.createDirectory(data.resolve("chaos-0-3"));
@@ -145,7 +145,8 @@ class LogFilesTest {
         assertThat(data).isEmptyDirectory();
     }
 
-    /// Or a second disk goes while the only other copy has damage that nobody has met yet.
+    /// Otherwise a second disk could be lost while the only other replica has undetected
+    /// corruption.
     @Test
     void damageIsOutstandingUntilTheNodeHasReadAllItsRecords() throws IOException {
         assertThat(LogFiles.isScrubbed(data)).isTrue();
@@ -161,7 +162,7 @@ class LogFilesTest {
             assertThat(LogFiles.isScrubbed(data)).isFalse();
             node.noteScrub(ScrubPosition.ended(1_795_278_063_159L));
             assertThat(LogFiles.isScrubbed(data)).isTrue();
-            node.noteScrub(node.scrubPosition().at(name, 5)); // The next round.
+            node.noteScrub(node.scrubPosition().at(name, 5)); // The next scrub pass.
             assertThat(LogFiles.isScrubbed(data)).isTrue();
         }
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Faults are done and undone on nodes that only write down what is asked of them.
+/// Injects and reverts faults on mock nodes that only record the calls.
 @Timeout(30)
 class NemesisTest {
     private static final long AN_HOUR_MS = Duration.ofHours(1).toMillis();
@@ -27,7 +27,7 @@ class NemesisTest {
     private final Heard heard = new Heard();
     private final Nemesis nemesis = new Nemesis(scene, heard);
 
-    /// Three nodes that do nothing.
+    /// Three mock nodes that record the calls.
     private static final class Ledger implements Nodes {
         private final List<String> calls = Collections.synchronizedList(new ArrayList<>());
         private final CountDownLatch first = new CountDownLatch(1);
@@ -62,7 +62,7 @@ class NemesisTest {
         public void start(int id) {
             call("start", id);
             if (isBroken) {
-                throw new IllegalStateException("does not start\nand says why");
+                throw new IllegalStateException("failed to start\nlog output");
             }
         }
 
@@ -169,7 +169,7 @@ class NemesisTest {
 
         // then
         assertThat(spans).isEmpty();
-        assertThat(heard.news).contains("skipped kill: another fault has the node already");
+        assertThat(heard.news).contains("skipped kill: the node is in use by another fault");
         scene.end();
         playing.join();
         assertThat(nodes.calls).noneMatch(call -> call.startsWith("kill"));
@@ -186,7 +186,7 @@ class NemesisTest {
         // then
         assertThat(spans)
                 .singleElement()
-                .satisfies(span -> assertThat(span.said()).isEqualTo("FAILED: does not start"));
+                .satisfies(span -> assertThat(span.said()).isEqualTo("FAILED: failed to start"));
         assertThat(heard.news).anyMatch(news -> news.startsWith("failed fast-restart: "));
     }
 
@@ -196,8 +196,8 @@ class NemesisTest {
                 .isEmpty();
         assertThat(heard.news)
                 .containsExactlyInAnyOrder(
-                        "skipped cut: the cluster is not ours",
-                        "skipped disk-loss: the cluster is not ours");
+                        "skipped cut: not supported on an external cluster",
+                        "skipped disk-loss: not supported on an external cluster");
     }
 
     @Test

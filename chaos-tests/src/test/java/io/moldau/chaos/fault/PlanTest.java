@@ -33,7 +33,7 @@ class PlanTest {
         assertThat(episodes(1, 10)).isNotEqualTo(episodes(2, 10));
     }
 
-    /// Otherwise a majority might have lost what was promised.
+    /// Otherwise a majority of the replicas could lose acknowledged records.
     @Property(tries = 50)
     void aDiskIsDamagedOnlyWhileNoProcessIsAwayForAnotherReason(@ForAll long seed) {
         for (var episode : episodes(seed, 100)) {
@@ -85,8 +85,8 @@ class PlanTest {
         }
     }
 
-    /// 360 an hour, also on a machine so busy that a process takes eight seconds to start and
-    /// replicas five to be in sync.
+    /// Expects 360 faults per hour, even on a loaded machine on which a process takes eight seconds
+    /// to start and replicas take five seconds to catch up.
     @Test
     void faultsComeEveryTenSeconds() {
         long ms = 0;
@@ -98,8 +98,8 @@ class PlanTest {
         assertThat(faults / (ms / 3_600_000.0)).isGreaterThan(360);
     }
 
-    /// A follower that lags when its leader ends must not lead, and nobody would ever try whether
-    /// it does.
+    /// A follower that lags when its leader stops must not be elected. That is tested only if a
+    /// network fault sometimes precedes the process fault.
     @Test
     void linksFailBeforeProcessesEndAndAfterwards() {
         var kinds = EnumSet.of(FaultKind.CUT, FaultKind.KILL);
@@ -146,7 +146,7 @@ class PlanTest {
                 .contains(FaultKind.FLIP_BITS, FaultKind.DISK_FULL)
                 .allMatch(kind -> kind.family() == Family.DISK);
         assertThatThrownBy(() -> FaultKind.of(List.of("earthquake")))
-                .hasMessageContaining("no fault 'earthquake'")
+                .hasMessageContaining("unknown fault 'earthquake'")
                 .hasMessageContaining("rolling");
     }
 }

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// `moldau chaos fuzz` as an operator runs it: nothing breaks, and the next run builds upon what
-/// this one found.
+/// Runs the `moldau chaos fuzz` command. It must find no failure, and must save a corpus for the
+/// next run.
 ///
-/// System properties: `moldau.fuzz.minutes` (0.1); `moldau.fuzz.corpus`, a folder that is kept from
-/// night to night.
+/// System properties: `moldau.fuzz.minutes` (0.1) is the duration; `moldau.fuzz.corpus` is a
+/// directory that persists between nightly runs.
 class FuzzIT {
     private static final String MINUTES = System.getProperty("moldau.fuzz.minutes", "0.1");
 

@@ -15,8 +15,9 @@ class FuzzingTest {
 
     @TempDir private Path folder;
 
-    /// A lock of four bytes, each of which is a behaviour of its own: chance alone needs four
-    /// thousand million inputs, step by step it needs some thousands.
+    /// A target that fails on one four-byte prefix, and reports each additional matching byte as a
+    /// new behaviour. Random search needs about four billion inputs to find the prefix;
+    /// corpus-guided search needs a few thousand.
     private static final class Lock implements FuzzTarget {
         private static final byte[] CODE = "OPEN".getBytes(StandardCharsets.US_ASCII);
 
@@ -44,7 +45,7 @@ class FuzzingTest {
             if (right == CODE.length) {
                 throw new BrokenByInput("open", null);
             }
-            return right + " right";
+            return right + " matching";
         }
 
         @Override

@@ -25,7 +25,7 @@ class HistoryPropertyTest {
     private static final Arbitrary<Long> KEYS = Arbitraries.longs().between(-3, 1_000);
     private static final Arbitrary<Long> NUMBERS = Arbitraries.longs().greaterOrEqual(0);
 
-    /// What was written is read again, whatever it says.
+    /// Formatting and parsing an operation returns an equal operation, for any content.
     @Property(tries = 200)
     void anOperationComesBackFromItsLine(@ForAll("operations") Operation op) {
         // when

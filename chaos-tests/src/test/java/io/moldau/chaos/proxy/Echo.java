@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Stands for a node: says everything back that it hears, and greets everyone with one byte.
+/// A mock node that sends one greeting byte on each connection and then echoes all data.
 final class Echo implements AutoCloseable {
     static final int GREETING = '!';
 
@@ -35,7 +35,7 @@ final class Echo implements AutoCloseable {
         }
     }
 
-    /// On a port that is free at every address.
+    /// Starts a server on a port that is free on all addresses.
     static Echo anywhere() {
         return on(FreePorts.next());
     }
@@ -79,7 +79,7 @@ final class Echo implements AutoCloseable {
         }
     }
 
-    /// As when a process dies: first nobody listens, then its connections end.
+    /// Closes the listener and then the connections, as happens when a process dies.
     @Override
     public void close() {
         try {

@@ -14,7 +14,7 @@ class FreePortsTest {
 
     @Test
     void noConnectionGetsAPortBeforeItsServerHasIt() throws IOException {
-        assumeTrue(Files.exists(GIVEN_AWAY), "only Linux says which ports it gives away");
+        assumeTrue(Files.exists(GIVEN_AWAY), "the ephemeral port range is only available on Linux");
         var range = Files.readAllLines(GIVEN_AWAY).getFirst().split("\\s+", -1);
         int firstGivenAway = Integer.parseInt(range[0]);
 

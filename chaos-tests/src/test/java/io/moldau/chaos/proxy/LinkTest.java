@@ -47,7 +47,7 @@ class LinkTest {
         return socket;
     }
 
-    /// A connection over which the target has greeted already.
+    /// Opens a connection and reads the target's greeting byte.
     private Socket greeted() throws IOException {
         var socket = dial();
         assertThat(socket.getInputStream().read()).isEqualTo(Echo.GREETING);

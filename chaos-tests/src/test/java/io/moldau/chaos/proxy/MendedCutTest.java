@@ -13,11 +13,12 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// The nodes' own connections, over a link that is cut while they dial.
+/// Tests inter-node connections over a link that is partitioned while they connect.
 class MendedCutTest {
     private static final String LINK_HOST = "127.77.8.8";
 
-    /// By then the kernel dials again only every few seconds: Linux does so each second at first.
+    /// Long enough for the kernel to back off to several seconds between SYN retransmissions. Linux
+    /// initially retransmits every second.
     private static final Duration CUT_LASTS = Duration.ofMillis(7_500);
 
     @Test
@@ -32,7 +33,7 @@ class MendedCutTest {
             var channel = channels.to(new PeerAddress(LINK_HOST, port));
             long dialledNanos = System.nanoTime();
             assertThat(channel.getState(true)).isNotEqualTo(ConnectivityState.READY);
-            await("the cut lasts")
+            await("the partition duration elapses")
                     .atMost(Duration.ofSeconds(20))
                     .until(() -> System.nanoTime() - dialledNanos > CUT_LASTS.toNanos());
 

@@ -40,7 +40,7 @@ class NetworkTest {
         nodes.values().forEach(Echo::close);
     }
 
-    /// As node `source` does, which takes the other's name for this address.
+    /// Connects to the address that the hosts file of node `source` has for the target.
     private Socket dial(int source, int target) throws IOException {
         return dial(source, target, LONG_MS);
     }
@@ -85,7 +85,7 @@ class NetworkTest {
             boolean oneIsAnswered = echoes(dialledByOne);
             boolean twoIsAnswered = echoes(dialledByTwo);
 
-            // then what 2 said was heard, and only the answer was lost
+            // then: the data from node 2 arrived, and only its echo was blocked
             assertThat(oneIsAnswered).isFalse();
             assertThat(twoIsAnswered).isFalse();
             assertThat(nodes.get(2).heardBytes()).isZero();

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// `-Dmoldau.report.sample=FILE` writes the sample page to look at.
+/// `-Dmoldau.report.sample=FILE` writes the sample page to a file for visual inspection.
 class ReportPageTest {
     @Test
     void aRunWithoutFindingsSaysSo() throws Exception {
@@ -20,7 +20,7 @@ class ReportPageTest {
 
         // then
         assertThat(page)
-                .contains("Nothing that was acknowledged is missing")
+                .contains("No acknowledged record is missing")
                 .contains("class=\"passed\"")
                 .contains("moldau chaos run --seed 42")
                 .contains("chaos-0-11");
@@ -54,7 +54,7 @@ class ReportPageTest {
 
         // then
         assertThat(page)
-                .contains("Promises were broken")
+                .contains("Guarantees were violated")
                 .contains("class=\"failed\"")
                 .contains("3 lost-write")
                 .contains("key &lt;1&gt;")
@@ -76,7 +76,7 @@ class ReportPageTest {
 
         // then
         assertThat(report.passed()).isFalse();
-        assertThat(page).contains("did not do what it planned", "no record was acknowledged");
+        assertThat(page).contains("did not complete as planned", "no record was acknowledged");
     }
 
     @Test

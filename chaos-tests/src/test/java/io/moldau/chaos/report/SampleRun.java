@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/// A made-up run of ten minutes on three nodes that looks like a real one.
+/// Synthetic but realistic data for a ten-minute run on three nodes.
 final class SampleRun {
     private static final int SECONDS = 600;
     private static final int PARTITIONS = 12;
@@ -120,7 +120,7 @@ final class SampleRun {
                         Duration.ofSeconds(SECONDS),
                         "moldau chaos run --seed 42",
                         List.of("assign", "group", "metadata"),
-                        List.of("kafka-python: no Python here has it"));
+                        List.of("kafka-python: the Python module is not installed"));
         return new RunReport(facts, faults, cluster, load, judgement, problems);
     }
 
@@ -149,6 +149,6 @@ final class SampleRun {
                         List.of());
         var judgement = new Judgement(List.of(), Map.of(), Map.of(), 0, 0, 0, List.of(), List.of());
         return new RunReport(
-                facts, List.of(), List.of(), List.of(), judgement, List.of("nothing was done"));
+                facts, List.of(), List.of(), List.of(), judgement, List.of("no fault was injected"));
     }
 }

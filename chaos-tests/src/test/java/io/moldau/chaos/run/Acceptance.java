@@ -16,26 +16,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/// What the acceptance tests are run with, from system properties:
+/// Starts brokers and locates files for the acceptance tests. It is configured by system
+/// properties:
 ///
-/// - `moldau.executable`: the `moldau` file of which each test starts its own brokers; or
-/// - `moldau.target`: HOST:PORT of a running broker, for the tests that need no more than that;
-/// - `moldau.checkout`: the top of the sources, by default the parent of the working directory;
-/// - `moldau.work`: folder for data, logs and reports, by default `target/acceptance`;
-/// - `moldau.clients`: folder of the fetched clients, by default `target/clients` of this module;
-/// - `moldau.port.base`: where to take ports from, by default those of [FreePorts].
+/// - `moldau.executable`: the `moldau` executable from which each test starts its brokers; or
+/// - `moldau.target`: the HOST:PORT of a running broker, for the tests that need only an address;
+/// - `moldau.checkout`: the repository root, by default the parent of the working directory;
+/// - `moldau.work`: the directory for data, logs and reports, by default `target/acceptance`;
+/// - `moldau.clients`: the directory of the downloaded clients, by default `target/clients` of this
+///   module;
+/// - `moldau.port.base`: the first port to use; by default [FreePorts] allocates ports.
 public final class Acceptance {
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(Integer.getInteger("moldau.port.base", 0));
 
     private Acceptance() {}
 
-    /// A broker of our own; the test is skipped when a foreign target is all there is.
+    /// Starts a broker. Skips the test if `moldau.target` is set.
     public static BrokerProcess startBroker(String name, String... overrides) {
         return BrokerProcess.start(launch(name).withOverrides(overrides));
     }
 
-    /// A cluster of our own whose nodes all serve.
+    /// Starts a cluster and waits until all nodes serve requests.
     public static ClusterProcess startCluster(String name, int size, String... overrides) {
         var cluster = cluster(name, size, overrides);
         try {
@@ -47,7 +49,7 @@ public final class Acceptance {
         }
     }
 
-    /// A cluster of our own, not running yet.
+    /// Creates a cluster without starting it.
     public static ClusterProcess cluster(String name, int size, String... overrides) {
         requireOwnBrokers();
         return ClusterProcess.of(
@@ -59,9 +61,9 @@ public final class Acceptance {
         return Launch.of(executable(), emptied(work().resolve(name)), freePort());
     }
 
-    /// A broker that is told by its environment alone what to do, not running yet.
+    /// Creates a broker that is configured only by environment variables, without starting it.
     ///
-    /// @param port on which it will answer
+    /// @param port the port on which it will listen
     public static BrokerProcess bare(String name, int port, Map<String, String> environment) {
         requireOwnBrokers();
         var home = emptied(work().resolve(name));
@@ -71,20 +73,20 @@ public final class Acceptance {
     private static void requireOwnBrokers() {
         Assumptions.assumeTrue(
                 System.getProperty("moldau.target") == null,
-                "needs a broker of its own, and moldau.target is another's");
+                "the test must start its own broker, but moldau.target is set");
     }
 
-    /// Address of the running broker to test, if one was named.
+    /// Returns the address of the running broker to test, if one is configured.
     public static Optional<String> target() {
         return Optional.ofNullable(System.getProperty("moldau.target"));
     }
 
-    /// The `moldau` file itself.
+    /// Returns the `moldau` executable.
     public static Path executable() {
         var property = System.getProperty("moldau.executable");
         if (property == null) {
             throw new IllegalStateException(
-                    "say which broker: -Dmoldau.executable=FILE or -Dmoldau.target=HOST:PORT");
+                    "no broker to test: set -Dmoldau.executable=FILE or -Dmoldau.target=HOST:PORT");
         }
         return Path.of(property).toAbsolutePath();
     }
@@ -93,12 +95,12 @@ public final class Acceptance {
         return Path.of(System.getProperty("moldau.work", "target/acceptance")).toAbsolutePath();
     }
 
-    /// Where a report goes that people read: beside the build's other results.
+    /// Returns the path of a human-readable report, next to the other build outputs.
     public static Path report(String fileName) {
         return work().getParent().resolve(fileName);
     }
 
-    /// Folder with the jars of one client, as `clients/pom.xml` names it.
+    /// Returns the directory with the jars of a client, by its name in `clients/pom.xml`.
     public static Path client(String name) {
         return clients().resolve(name);
     }
@@ -113,7 +115,7 @@ public final class Acceptance {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalStateException(
-                                "no clients yet: mvn -f chaos-tests/clients package"));
+                                "the test clients are missing: run mvn -f chaos-tests/clients package"));
     }
 
     public static Path checkout() {
@@ -127,14 +129,14 @@ public final class Acceptance {
         return FreePorts.next();
     }
 
-    /// How many processes wait for each processor, at least 1: a clock says little on a machine
-    /// that others use as well.
+    /// Returns the load average per processor, but at least 1. Timing measurements are unreliable
+    /// on a shared machine unless they are scaled by it.
     public static double machineBusyness() {
         var system = ManagementFactory.getOperatingSystemMXBean();
         return Math.max(1, system.getSystemLoadAverage() / system.getAvailableProcessors());
     }
 
-    /// The folder, without anything that an earlier run left in it.
+    /// Deletes the directory if an earlier run created it, and returns its path.
     public static Path emptied(Path folder) {
         if (!Files.exists(folder)) {
             return folder;
@@ -145,12 +147,12 @@ public final class Acceptance {
             }
             return folder;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot empty " + folder, e);
+            throw new UncheckedIOException("cannot delete " + folder, e);
         }
     }
 
-    /// The class path of a program in a JVM of its own: our test classes and one client's jars,
-    /// nothing else.
+    /// Returns the class path for a program in a separate JVM: only the test classes and the jars
+    /// of one client.
     public static String classPath(Class<?> program, Path jars) {
         try {
             var ours = Path.of(program.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -160,7 +162,7 @@ public final class Acceptance {
         }
     }
 
-    /// This JVM's own `java`, with options that make short programs start fast.
+    /// Returns the `java` command of this JVM, with options that make short programs start quickly.
     public static List<String> java(String heap) {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return List.of(

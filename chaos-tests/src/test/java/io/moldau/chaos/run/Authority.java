@@ -15,7 +15,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// Signs certificates as an operator does, with `openssl`.
+/// A certificate authority for tests that signs certificates with `openssl`, as an operator would.
 public final class Authority {
     private static final String PASSWORD = "store-secret";
 
@@ -29,17 +29,18 @@ public final class Authority {
         Files.writeString(folder.resolve("names"), "subjectAltName=IP:127.0.0.1\n");
     }
 
-    /// The PEM file that others need to trust what this signs.
+    /// Returns the PEM file with the CA certificate, for use as a truststore.
     public Path trusted() {
         return folder.resolve("ca.pem");
     }
 
-    /// A key and its certificate for 127.0.0.1, one after the other: both new at every call.
+    /// Issues a new key and a certificate for 127.0.0.1, and returns them concatenated in PEM
+    /// format.
     public String issue() throws IOException, InterruptedException {
         return issue(60);
     }
 
-    /// The same for so many days.
+    /// Issues a new key and a certificate that is valid for the given number of days.
     public String issue(int days) throws IOException, InterruptedException {
         openssl(
                 "req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout node.key"
@@ -52,7 +53,7 @@ public final class Authority {
                 + Files.readString(folder.resolve("node.crt"));
     }
 
-    /// The certificate that was issued last.
+    /// Returns the most recently issued certificate.
     public Certificate newest() throws Exception {
         return read(folder.resolve("node.crt"));
     }
@@ -63,7 +64,7 @@ public final class Authority {
         }
     }
 
-    /// What somebody shows whom this has signed.
+    /// Issues a new certificate and returns the key managers that present it.
     public KeyManager[] keys() throws Exception {
         issue();
         openssl(
@@ -75,9 +76,9 @@ public final class Authority {
         return keys.getKeyManagers();
     }
 
-    /// For sockets that trust what this signs.
+    /// Returns an SSL context that trusts this CA.
     ///
-    /// @param shown who they are themselves, if that is asked
+    /// @param shown the key managers for client authentication, if any
     public SSLContext sockets(KeyManager... shown) throws Exception {
         var store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -89,7 +90,7 @@ public final class Authority {
         return context;
     }
 
-    /// The settings of a Kafka client that logs in over TLS with SCRAM-SHA-512.
+    /// Returns the configuration of a Kafka client that authenticates with SCRAM-SHA-512 over TLS.
     public Map<String, Object> login(String user, String password) {
         return Map.of(
                 "security.protocol",

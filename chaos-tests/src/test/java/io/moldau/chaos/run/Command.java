@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// One run of `moldau` with a command of its operators.
+/// The result of running a `moldau` command in a subprocess.
 ///
-/// @param output what it printed, errors included
+/// @param output the standard output and standard error, combined
 public record Command(int exitStatus, String output) {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -18,7 +18,7 @@ public record Command(int exitStatus, String output) {
         return run(TIMEOUT, arguments);
     }
 
-    /// @param timeout by when it must have ended
+    /// @param timeout the time after which the process is killed and the call fails
     public static Command run(Duration timeout, String... arguments) {
         var line = new ArrayList<>(List.of(Acceptance.executable().toString()));
         line.addAll(List.of(arguments));
@@ -32,7 +32,7 @@ public record Command(int exitStatus, String output) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
                 throw new IllegalStateException(
-                        line + " does not end: " + Files.readString(output));
+                        line + " timed out: " + Files.readString(output));
             }
             return new Command(process.exitValue(), Files.readString(output));
         } catch (IOException e) {

@@ -29,7 +29,7 @@ class ForeignNodesTest {
     void aCommandThatFailsIsQuoted() {
         var nodes = nodes(Map.of(Verb.STOP, "exit 3"));
 
-        assertThatThrownBy(() -> nodes.stop(1)).hasMessage("'exit 3' ended with status 3");
+        assertThatThrownBy(() -> nodes.stop(1)).hasMessage("'exit 3' exited with status 3");
     }
 
     private static ForeignNodes nodes(Map<Verb, String> commands) {

@@ -5,8 +5,9 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// For tests whose clients log in with SCRAM: Kafka's client signs numbers in the digits of its
-/// country, which no broker understands.
+/// Sets the root locale for tests whose clients authenticate with SCRAM. Kafka's client formats the
+/// numbers in the signed message with the digits of the default locale, and brokers reject
+/// non-ASCII digits.
 public final class LatinDigits implements BeforeAllCallback, AfterAllCallback {
     private static final Locale LOCALE = Locale.getDefault();
 

@@ -15,20 +15,20 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
-/// Topics to test with.
+/// Creates topics for tests.
 public final class Topics {
     private Topics() {}
 
-    /// Creates a topic and waits until all its partitions are led.
+    /// Creates a topic and waits until the leaders of all its partitions serve requests.
     ///
-    /// Kafka tells clients of a leader before that leader is ready. A producer whose first batch
-    /// comes too early and whose second does not is then out of sequence for good, which would be
-    /// Kafka's fault and not the client's.
+    /// Kafka advertises a leader before that leader is ready. If a producer's first batch arrives
+    /// too early and its second does not, its sequence numbers are permanently out of order, and a
+    /// test would fail through no fault of the client.
     public static void create(String bootstrap, String name, int partitions) {
         create(bootstrap, new NewTopic(name, partitions, (short) 1));
     }
 
-    /// The same with whatever replicas and settings the topic asks for.
+    /// Creates a topic with the given replicas and configuration, and waits for its leaders.
     public static void create(String bootstrap, NewTopic topic) {
         var name = topic.name();
         int partitions = topic.numPartitions();
@@ -40,7 +40,7 @@ public final class Topics {
                             .collect(
                                     Collectors.toMap(
                                             Function.identity(), _ -> OffsetSpec.latest()));
-            await(name + " is led")
+            await(name + " has leaders")
                     .atMost(Duration.ofSeconds(30))
                     .ignoreExceptions()
                     .until(() -> get(admin.listOffsets(queries).all()).size() == partitions);

@@ -10,7 +10,7 @@ import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 
 class LatenciesTest {
-    /// Sorting all of them gives the same, but for an eighth.
+    /// The quantiles are at most one eighth below the exact values.
     @Property(tries = 200)
     void quantilesAreAnEighthTooLowAtMost(
             @ForAll @Size(min = 1, max = 200) List<@LongRange(max = 100_000_000) Long> times) {

@@ -47,7 +47,7 @@ class LogEndsTest {
     void aBrokerThatDoesNotAnswerHasLostNothingYet() {
         // given
         keys.onAcknowledged(0, 7);
-        consumer.setOffsetsException(new TimeoutException("no answer"));
+        consumer.setOffsetsException(new TimeoutException("no response"));
 
         // then
         assertThat(LogEnds.await(consumer, keys, Duration.ZERO)).isFalse();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// From the positions of a consumer to the verdict. Times are in seconds.
+/// Tests [StallTracker] together with [StallChecker]. Times are in seconds.
 class StallsTest {
     private static final long SECOND = 1_000_000_000;
 

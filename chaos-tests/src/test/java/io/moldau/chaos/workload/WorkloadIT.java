@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// All clients at three nodes of which one is killed: what they saw is a history without anomalies.
+/// Runs the default workloads against three nodes, kills one node, and expects a history without
+/// anomalies.
 ///
 /// System properties: `moldau.workload.seconds` (20), `moldau.workload.rate` (500).
 class WorkloadIT {

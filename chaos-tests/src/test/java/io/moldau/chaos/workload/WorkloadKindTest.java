@@ -21,6 +21,6 @@ class WorkloadKindTest {
         // when / then
         assertThatThrownBy(() -> WorkloadKind.of(List.of("tnx")))
                 .hasMessage(
-                        "no workload 'tnx'; there are assign, group, txn, metadata, librdkafka, kafka-python");
+                        "unknown workload 'tnx'; valid workloads are assign, group, txn, metadata, librdkafka, kafka-python");
     }
 }
