@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The proof at the end that was dialled. Until it is given, nothing that the other end sends gets
-/// any further, and nothing is said to it.
+/// The server side of the shared-secret handshake. Until the client has authenticated, no inbound
+/// bytes reach gRPC and gRPC's writes are buffered.
 final class AcceptorProof extends SecretProof {
     private static final int HTTP2_SETTINGS = 4;
     private static final int HTTP2_GOAWAY = 7;
@@ -63,11 +63,11 @@ final class AcceptorProof extends SecretProof {
         }
     }
 
-    /// A node that has no secret, or no node at all.
+    /// Handles a client that does not start the handshake: a node without a secret, or not a node.
     private void onStranger(ChannelHandlerContext ctx, ByteBuf in) {
         if (protection.requiresSecret()) {
             strangers.note(Strangers.Kind.NO_SECRET, ctx.channel().remoteAddress());
-            end(ctx, in, farewell(Strangers.Kind.NO_SECRET.ofDialler()));
+            end(ctx, in, farewell(Strangers.NO_SECRET_GOAWAY));
         } else {
             Connections.markUnprotected(ctx.channel());
             admit(ctx);
@@ -84,7 +84,7 @@ final class AcceptorProof extends SecretProof {
         ctx.writeAndFlush(lastWord).addListener(_ -> hangUp(ctx));
     }
 
-    /// HTTP/2 for "no", with a reason that the other node's calls fail with.
+    /// Builds an HTTP/2 SETTINGS frame and a GOAWAY frame. The client's calls fail with `reason`.
     private static ByteBuf farewell(String reason) {
         var text = reason.getBytes(StandardCharsets.UTF_8);
         return Unpooled.buffer()

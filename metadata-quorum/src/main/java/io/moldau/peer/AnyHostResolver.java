@@ -52,7 +52,7 @@ final class AnyHostResolver extends NameResolver {
         try {
             return new URI(SCHEME, "", "/" + address, null).toString();
         } catch (URISyntaxException impossible) {
-            throw new IllegalStateException("a path is quoted as needed", impossible);
+            throw new IllegalStateException("the URI constructor quotes any path", impossible);
         }
     }
 

@@ -7,15 +7,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates the sockets that dial other nodes, with the handlers for TLS and for the secret.
+/// Creates the sockets for outbound connections to other nodes, with the handlers for the TLS and
+/// shared-secret handshakes.
 final class Dialler {
     private static final Logger LOGGER = LoggerFactory.getLogger(Dialler.class);
 
     private final PeerProtection protection;
     private final Strangers strangers;
 
-    /// Nodes that have just rejected protection that is optional. They are dialled without it once,
-    /// and with it again after that.
+    /// Nodes that have just rejected optional protection. The next connection to such a node omits
+    /// the protection, and the one after that tries it again.
     private final Set<PeerAddress> unwilling = ConcurrentHashMap.newKeySet();
 
     Dialler(PeerProtection protection) {
@@ -81,10 +82,7 @@ final class Dialler {
             LOGGER.atError()
                     .addKeyValue("controller", address)
                     .log(
-                            "the controller listener is plaintext, so anyone who reaches the port"
-                                    + " between nodes can change the metadata; only replication is"
-                                    + " protected: use SSL or SASL on the controller listener, or"
-                                    + " set cluster.secret on all nodes");
+                            "the controller listener is plaintext, so any client that reaches the inter-node port can change the metadata; only replication is protected: use SSL or SASL on the controller listener, or set cluster.secret on all nodes");
         }
     }
 }

@@ -7,10 +7,10 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The proof at the end that dials: it goes first, and its connection counts as open when both ends
-/// are proved.
+/// The client side of the shared-secret handshake. The client authenticates first, and the
+/// connection becomes active only when both sides have authenticated.
 final class DiallerProof extends SecretProof {
-    /// Hears why there was no proof.
+    /// Receives the reason for a failed handshake.
     interface Refusals {
         void refused(Strangers.Kind kind);
     }

@@ -7,7 +7,7 @@ import io.netty.channel.PendingWriteQueue;
 import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps back what this end wants to say until the other one has proved who it is.
+/// Buffers outbound messages until the peer has authenticated.
 final class HeldWrites extends ChannelOutboundHandlerAdapter {
     private @Nullable PendingWriteQueue held;
 

@@ -20,7 +20,7 @@ public final class HostNames {
         return host.indexOf('_') >= 0;
     }
 
-    /// Whether the other end's certificate names `host`.
+    /// Returns true if the peer's certificate matches `host`.
     public static boolean isNamed(String host, SSLSession session) {
         try {
             verify(host, session);
@@ -30,7 +30,7 @@ public final class HostNames {
         }
     }
 
-    /// @throws SSLPeerUnverifiedException if the other end's certificate does not name `host`
+    /// @throws SSLPeerUnverifiedException if the peer's certificate does not match `host`
     static void verify(String host, SSLSession session) throws SSLPeerUnverifiedException {
         var names = namesIn((X509Certificate) session.getPeerCertificates()[0]);
         if (names.stream().noneMatch(name -> matches(name, host))) {

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the files of [PeerTls] hold now. Those that have changed count for new connections; where
-/// they cannot be used, as between the change of one file and that of the next, those from before
-/// do.
+/// Creates TLS engines from the files of [PeerTls] and reloads the files when they change. New
+/// certificates apply to new connections. If the changed files are unusable, for example because
+/// only one of them has been replaced so far, the previous certificates remain in use.
 final class PeerCertificates implements PeerEngines {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerCertificates.class);
 
@@ -42,7 +42,8 @@ final class PeerCertificates implements PeerEngines {
     private List<FileTime> seen;
     private volatile @Nullable X509Certificate certificate;
 
-    /// @throws UncheckedIOException the files cannot be read, or do not belong together
+    /// @throws UncheckedIOException if the files cannot be read or the key does not match the
+    ///     certificate
     PeerCertificates(PeerTls files) {
         this.files = files;
         try {
@@ -50,7 +51,7 @@ final class PeerCertificates implements PeerEngines {
             context = load();
         } catch (IOException | GeneralSecurityException failed) {
             throw new UncheckedIOException(
-                    "The certificates between nodes cannot be used: " + failed.getMessage(),
+                    "Cannot load the inter-node TLS certificates: " + failed.getMessage(),
                     new IOException(failed));
         }
     }
@@ -87,7 +88,7 @@ final class PeerCertificates implements PeerEngines {
         return true;
     }
 
-    /// The authority of `cluster.tls.trusted` signs nodes only.
+    /// Accepts every trusted certificate: the CA in `cluster.tls.trusted` signs only nodes.
     @Override
     public void authorize(SSLSession session, InetAddress from) {}
 
@@ -104,13 +105,12 @@ final class PeerCertificates implements PeerEngines {
             }
             seen = now;
             context = load();
-            LOGGER.atInfo().log("new certificates serve between nodes from now on");
+            LOGGER.atInfo().log("reloaded the inter-node TLS certificates");
         } catch (IOException | GeneralSecurityException unfit) {
             LOGGER.atWarn()
                     .addKeyValue("reason", unfit.getMessage())
                     .log(
-                            "changed certificates between nodes cannot be used yet, those from"
-                                    + " before go on serving");
+                            "cannot load the changed inter-node TLS certificates; keeping the previous ones");
         }
     }
 
@@ -162,7 +162,7 @@ final class PeerCertificates implements PeerEngines {
         }
     }
 
-    /// Whether one verifies what the other signs.
+    /// Returns true if the public key verifies a signature of the private key.
     private static boolean belongTogether(PublicKey shown, PrivateKey key)
             throws GeneralSecurityException {
         if (!shown.getAlgorithm().equals(key.getAlgorithm())) {

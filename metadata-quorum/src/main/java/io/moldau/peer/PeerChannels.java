@@ -15,32 +15,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Connections to other nodes, one for each address, kept and mended: all calls and streams to that
-/// address share it.
+/// Outbound connections to other nodes, one per address. All calls and streams to an address share
+/// its connection, which reconnects automatically.
 ///
-/// Callbacks of calls run on virtual threads and may block. A stream that wants its messages with
-/// no hand-over takes `stub.withExecutor(Runnable::run)`; then its callbacks run on the one event
-/// loop, and must not block.
+/// Call callbacks run on virtual threads and may block. To avoid that thread switch, a stream can
+/// use `stub.withExecutor(Runnable::run)`. Its callbacks then run on the single event loop and must
+/// not block.
 public final class PeerChannels implements AutoCloseable {
-    /// A node that comes back is found again within this time; gRPC's own first pause is a second.
+    /// The reconnect interval, which bounds how long a restarted node stays unreachable. gRPC's own
+    /// initial backoff is one second.
     private static final long REDIAL_MS = 100;
 
-    /// Where the way is cut, the kernel asks again after one second, two, four, eight: a cut that
-    /// is mended would go unnoticed for as long as it had lasted.
+    /// During a network partition the kernel retransmits the SYN after 1, 2, 4 and 8 seconds.
+    /// Without this timeout, detecting the end of a partition could take as long as the partition
+    /// lasted.
     private static final int DIAL_TIMEOUT_MS = 1_000;
 
-    /// gRPC takes nothing shorter. It ends connections whose other end vanished without a word.
+    /// gRPC's minimum. Keep-alive pings close connections whose peer disappeared without closing
+    /// them.
     private static final long KEEP_ALIVE_MS = 10_000;
 
     private static final long KEEP_ALIVE_TIMEOUT_MS = 3_000;
 
-    /// By then the cluster has given the node up, or it lives after all.
+    /// After this time the controller has either fenced the node, or the node is still alive.
     private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// A node that comes back elsewhere under its old name is to be found there at once. The JVM
-    /// would believe an old answer for 30 s, and a "no such name" for 10.
+    /// A node that restarts with the same host name and a new IP address must be found quickly. By
+    /// default the JVM caches successful DNS lookups for 30 s and failed ones for 10 s.
     static {
-        System.setProperty("networkaddress.cache.ttl", "1"); // Which is where gRPC looks.
+        System.setProperty("networkaddress.cache.ttl", "1"); // gRPC reads this one.
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
@@ -57,12 +60,12 @@ public final class PeerChannels implements AutoCloseable {
         this.dialler = new Dialler(protection);
     }
 
-    /// @throws java.io.UncheckedIOException the certificates cannot be read
+    /// @throws java.io.UncheckedIOException if the certificates cannot be read
     public static PeerChannels open(Optional<PeerTls> tls) {
         return open(tls, Optional.empty());
     }
 
-    /// As above, to nodes that know `secret`.
+    /// Opens channels that authenticate with `secret`, if it is present.
     public static PeerChannels open(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
         return open(PeerProtection.of(tls, secret));
     }
@@ -71,8 +74,8 @@ public final class PeerChannels implements AutoCloseable {
         return new PeerChannels(protection);
     }
 
-    /// The connection to `address`; dialled when the first call needs it. Calls fail at once, as
-    /// UNAVAILABLE, while it cannot be had.
+    /// Returns the channel to `address`, which connects on the first call. While the node is
+    /// unreachable, calls fail immediately with UNAVAILABLE.
     public ManagedChannel to(PeerAddress address) {
         if (closed) {
             throw new IllegalStateException("the connections to other nodes are closed");
@@ -81,7 +84,7 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     private ManagedChannel open(PeerAddress address) {
-        var plain = InsecureChannelCredentials.create(); // The dialler adds TLS below gRPC.
+        var plain = InsecureChannelCredentials.create(); // TLS is added below gRPC.
         var builder =
                 AnyHostResolver.isNeededFor(address)
                         ? NettyChannelBuilder.forTarget(AnyHostResolver.target(address), plain)
@@ -123,9 +126,10 @@ public final class PeerChannels implements AutoCloseable {
         }
     }
 
-    /// Whether the connection to `address` broke a moment ago, and there is no other yet.
+    /// Returns true if the connection to `address` failed recently and has not been re-established.
     public boolean hasLost(PeerAddress address) {
-        // A client that has lost the same node may be here before the news of the channel is.
+        // A client that lost its connection to the same node may arrive before the channel's state
+        // change callback has run.
         if (ready.contains(address) && !isReady(channels.get(address))) {
             return true;
         }
@@ -155,16 +159,17 @@ public final class PeerChannels implements AutoCloseable {
                         TimeUnit.MILLISECONDS);
     }
 
-    /// Dials `address` anew, says nothing and hangs up: tells a dead process from a silent one.
+    /// Opens and closes a new TCP connection to `address`, to distinguish a terminated process from
+    /// an unresponsive one.
     ///
-    /// @param timeoutMs how long to wait before it counts as silent
+    /// @param timeoutMs how long to wait before the result is [Probe#SILENT]
     public CompletableFuture<Probe> probe(PeerAddress address, long timeoutMs) {
         return closed
                 ? CompletableFuture.completedFuture(Probe.SILENT)
                 : Probing.of(address, timeoutMs, handlers);
     }
 
-    /// Cuts every connection; calls under way fail as UNAVAILABLE.
+    /// Closes all connections. In-flight calls fail with UNAVAILABLE.
     @Override
     public void close() {
         closed = true;

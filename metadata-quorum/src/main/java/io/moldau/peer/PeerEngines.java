@@ -18,13 +18,15 @@ public interface PeerEngines {
     /// @param verifyHost whether the engine verifies that the certificate names the host
     SSLEngine client(PeerAddress address, boolean verifyHost);
 
-    /// Whether a node's certificate must name the host under which it is dialled.
+    /// Returns true if a node's certificate must match the host name that was used to connect to
+    /// it.
     boolean verifiesHost();
 
-    /// Whether accepted connections must present a certificate.
+    /// Returns true if accepted connections must present a certificate.
     boolean requiresCertificate();
 
-    /// Checks, after the handshake of an accepted connection, that the other end is a node.
+    /// Checks, after the handshake of an accepted connection, that the client is a node of the
+    /// cluster.
     ///
     /// @throws SSLPeerUnverifiedException if it is not
     void authorize(SSLSession session, InetAddress from) throws SSLPeerUnverifiedException;

@@ -3,20 +3,21 @@ package io.moldau.peer;
 import java.util.Optional;
 import java.util.Set;
 
-/// What a connection between nodes must pass before it carries requests. A node's [PeerServer] and
-/// [PeerChannels] share one instance.
+/// The encryption and authentication that a connection between nodes requires before it carries
+/// requests. A node's [PeerServer] and [PeerChannels] share one instance.
 public final class PeerProtection {
-    /// Whether connections without the protection are used too.
+    /// The policy for connections without the protection.
     public sealed interface Fallback {
-        /// They are not.
+        /// Unprotected connections are never used.
         record Never() implements Fallback {}
 
-        /// They are, in both directions, while a cluster enables protection node by node.
+        /// Unprotected connections are used in both directions, so that a cluster can enable
+        /// protection in a rolling restart.
         record Always() implements Fallback {}
 
-        /// They are, once one of `controllers` has been found to have no protection, but never for
-        /// `protectedServices`. This is Kafka's plaintext controller listener beside a protected
-        /// inter-broker listener.
+        /// Unprotected connections are used once one of `controllers` has responded without
+        /// protection, but never for `protectedServices`. This corresponds to Kafka with a
+        /// plaintext controller listener and a protected inter-broker listener.
         record WithOpenControllers(Set<PeerAddress> controllers, Set<String> protectedServices)
                 implements Fallback {}
     }
@@ -41,8 +42,8 @@ public final class PeerProtection {
         this.hint = hint;
     }
 
-    /// Protection by `cluster.tls.*` and `cluster.secret`. The secret is proved before the TLS
-    /// handshake, as released versions do it.
+    /// Protection by `cluster.tls.*` and `cluster.secret`. The shared-secret handshake precedes the
+    /// TLS handshake, as in released versions.
     ///
     /// @throws java.io.UncheckedIOException if the certificates cannot be used
     public static PeerProtection of(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
@@ -50,8 +51,8 @@ public final class PeerProtection {
                 tls.map(PeerCertificates::new), secret, false, new Fallback.Never(), "");
     }
 
-    /// Protection by the credentials of a Kafka listener. The secret is proved inside TLS, as with
-    /// SASL_SSL: the proof of a weak password can then be neither recorded nor relayed.
+    /// Protection by the credentials of a Kafka listener. The shared-secret handshake runs inside
+    /// TLS, as with SASL_SSL, so the proof of a weak password can be neither recorded nor relayed.
     ///
     /// @param hint logged with each rejection: the origin of the credentials, and the remedy
     public static PeerProtection ofListener(

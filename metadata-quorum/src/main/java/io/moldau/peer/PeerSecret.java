@@ -12,18 +12,19 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// A word that only the nodes of one cluster know. It never travels: each end of a connection
-/// proves that it knows it, by an HMAC over what both have just drawn.
+/// A secret that the nodes of one cluster share. It is never transmitted: each side of a connection
+/// authenticates with an HMAC (its proof) over the random nonces of both sides.
 ///
 /// ```
-/// dialler   MLDS | version | its nonce
-/// acceptor  MLDS | version | its nonce
-/// dialler   HMAC("dialler"  | dialler's nonce | acceptor's nonce)
-/// acceptor  1 | HMAC("acceptor" | dialler's nonce | acceptor's nonce), or 0 and the end
+/// client  MLDS | version | client nonce
+/// server  MLDS | version | server nonce
+/// client  HMAC("DIALLER" | client nonce | server nonce)
+/// server  1 | HMAC("ACCEPTOR" | client nonce | server nonce), or 0 and close
 /// ```
 ///
-/// The dialler proves it first: a stranger who dials learns nothing that a guess could be tried on.
-/// What is said afterwards is as ever, TLS or not; the secret does not encrypt.
+/// The client authenticates first, so an unauthenticated client receives nothing that it could use
+/// for an offline guessing attack. The handshake does not change or encrypt the traffic that
+/// follows it.
 public final class PeerSecret {
     static final byte[] MAGIC = "MLDS".getBytes(StandardCharsets.US_ASCII);
     static final int VERSION = 1;
@@ -40,7 +41,8 @@ public final class PeerSecret {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /// Who proves it: else one end could send back what it was sent.
+    /// The side that computes a proof, so that one side cannot reflect the other's proof. The names
+    /// are part of the HMAC input and must not change.
     enum Side {
         DIALLER,
         ACCEPTOR
@@ -49,8 +51,8 @@ public final class PeerSecret {
     private final SecretKeySpec key;
     private final boolean demanded;
 
-    /// @param demanded whether to speak with those alone who prove it. False is for the time in
-    ///   which a cluster gets its secret node by node
+    /// @param demanded whether to reject peers that do not authenticate; false while a cluster
+    ///     enables the secret in a rolling restart
     public PeerSecret(String secret, boolean demanded) {
         this.key = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
         this.demanded = demanded;
@@ -65,7 +67,7 @@ public final class PeerSecret {
             var key = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(spec);
             return new PeerSecret(HexFormat.of().formatHex(key.getEncoded()), true);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JDK has PBKDF2", impossible);
+            throw new IllegalStateException("PBKDF2 is not available in this JDK", impossible);
         }
     }
 
@@ -74,20 +76,20 @@ public final class PeerSecret {
         return new PeerSecret(HexFormat.of().formatHex(nonce()), true);
     }
 
-    /// In a few words, if a call failed because of the secret or of TLS.
+    /// Returns a short reason if a call failed in the shared-secret or TLS handshake.
     public static Optional<String> reason(Status failed) {
         var said = String.valueOf(failed.getDescription());
         if (said.startsWith(Strangers.TLS_FAILED)) {
             return said.lines().findFirst(); // gRPC appends the pipeline.
         }
         if (said.contains(Strangers.Kind.ANOTHER_SECRET.ofAcceptor())) {
-            return Optional.of("its cluster.secret is another one");
+            return Optional.of("cluster.secret does not match");
         }
         if (said.contains(Strangers.Kind.NO_SECRET.ofAcceptor())) {
-            return Optional.of("it has no cluster.secret");
+            return Optional.of("the node has no cluster.secret");
         }
-        return said.contains(Strangers.Kind.NO_SECRET.ofDialler())
-                ? Optional.of("it has a cluster.secret, this node has none")
+        return said.contains(Strangers.NO_SECRET_GOAWAY)
+                ? Optional.of("the node requires cluster.secret, but this node has none")
                 : Optional.empty();
     }
 
@@ -109,7 +111,7 @@ public final class PeerSecret {
             mac.update(diallersNonce);
             return mac.doFinal(acceptorsNonce);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // Every Java has it.
+            throw new IllegalStateException(impossible); // Every JDK has HmacSHA256.
         }
     }
 
@@ -119,6 +121,6 @@ public final class PeerSecret {
 
     @Override
     public String toString() {
-        return "PeerSecret[demanded=%s]".formatted(demanded);
+        return "PeerSecret[required=%s]".formatted(demanded);
     }
 }

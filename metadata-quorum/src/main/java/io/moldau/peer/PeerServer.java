@@ -23,8 +23,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The node's one port for other nodes. Everything that nodes say to each other is a service here;
-/// services may come while it runs, and calls to one that has not come yet fail as UNIMPLEMENTED.
+/// The gRPC server on the inter-node port. All traffic between nodes uses its services. Services
+/// may be added while it runs; calls to a service that has not been added yet fail with
+/// UNIMPLEMENTED.
 public final class PeerServer implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 500;
 
@@ -53,8 +54,8 @@ public final class PeerServer implements AutoCloseable {
                         .build();
     }
 
-    /// Each gate appends its handlers to an accepted connection, so the first is nearest to the
-    /// socket.
+    /// Each initializer appends its handlers to an accepted connection, so the first is nearest to
+    /// the socket.
     private ServerChannel guardedPort() {
         var port = Wiring.serverSocket();
         var gates = new ArrayList<ChannelHandler>();
@@ -66,21 +67,21 @@ public final class PeerServer implements AutoCloseable {
         return port;
     }
 
-    /// Opens the port. Port 0 takes any that is free, see [#address()].
+    /// Binds the port. Port 0 selects a free port, see [#address()].
     ///
-    /// @throws PeerUnavailableException the port is taken, or the address is not this machine's
-    /// @throws java.io.UncheckedIOException the certificates cannot be read
+    /// @throws PeerUnavailableException if the port is in use or the address is not local
+    /// @throws java.io.UncheckedIOException if the certificates cannot be read
     public static PeerServer open(InetSocketAddress listen, Optional<PeerTls> tls) {
         return open(listen, tls, Optional.empty());
     }
 
-    /// As above, for those who know `secret`.
+    /// Binds the port and authenticates clients with `secret`, if it is present.
     public static PeerServer open(
             InetSocketAddress listen, Optional<PeerTls> tls, Optional<PeerSecret> secret) {
         return open(listen, PeerProtection.of(tls, secret));
     }
 
-    /// @throws PeerUnavailableException the port is taken, or the address is not this machine's
+    /// @throws PeerUnavailableException if the port is in use or the address is not local
     public static PeerServer open(InetSocketAddress listen, PeerProtection protection) {
         var opened = new PeerServer(listen, protection);
         try {
@@ -90,8 +91,7 @@ public final class PeerServer implements AutoCloseable {
         } catch (IOException failed) {
             Wiring.close(opened.eventLoop);
             throw new PeerUnavailableException(
-                    ("The port for other nodes, %s:%s, cannot be opened (%s): stop what uses it, or"
-                                    + " set cluster.listen to another one.")
+                    ("Cannot bind the inter-node port %s:%s (%s): stop the process that uses it, or set cluster.listen to another address.")
                             .formatted(
                                     listen.getHostString(), listen.getPort(), rootMessage(failed)),
                     failed);
@@ -112,8 +112,8 @@ public final class PeerServer implements AutoCloseable {
         services.addService(guarded ? ServerInterceptors.intercept(service, connections) : service);
     }
 
-    /// Adds a service whose handlers run on the event loop itself and thus must never block: for
-    /// streams that hand over what arrives.
+    /// Adds a service whose handlers run on the event loop and must never block. This is for
+    /// streams that only pass their messages on.
     public void serveQuick(ServerServiceDefinition service) {
         quick.add(service.getServiceDescriptor().getName());
         serve(service);
@@ -123,7 +123,7 @@ public final class PeerServer implements AutoCloseable {
         return protection;
     }
 
-    /// Where it listens, or did until it was closed.
+    /// The bound address. It remains available after the server is closed.
     public InetSocketAddress address() {
         return Objects.requireNonNull(address, "the port was never opened");
     }
@@ -136,7 +136,7 @@ public final class PeerServer implements AutoCloseable {
         }
     }
 
-    /// Cuts every connection: others then learn at once that this node is gone.
+    /// Closes all connections, so that the other nodes detect the shutdown immediately.
     @Override
     public void close() {
         server.shutdownNow();

@@ -1,11 +1,11 @@
 package io.moldau.peer;
 
-/// What came of dialling a node's port.
+/// The result of a TCP connection attempt to a node's inter-node port.
 public enum Probe {
-    /// Somebody listens there.
+    /// A process is listening on the port.
     ANSWERED,
-    /// The machine is there and says that nobody listens: the process is gone.
+    /// The host refused the connection: the process has terminated.
     REFUSED,
-    /// No answer in time: gone, cut off or hanging, and nobody can tell which.
+    /// No response within the timeout. The node may be down, partitioned or unresponsive.
     SILENT
 }

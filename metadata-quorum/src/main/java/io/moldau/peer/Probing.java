@@ -9,15 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Finds out whether somebody listens at an address.
+/// Determines whether a process is listening at an address.
 ///
-/// A dial that meets a port in the moment of its closing gets no answer at all, and the kernel asks
-/// again only after a second. So others follow it while it waits, at pauses that double, and the
-/// first answer to any of them counts.
+/// A SYN that arrives while the port is being closed gets no response, and the kernel retransmits
+/// it only after a second. The prober therefore starts further attempts at doubling intervals while
+/// the first is pending, and uses the first result.
 final class Probing {
     private static final long FIRST_PAUSE_MS = 20;
 
-    /// The kernel asks a second time after a second, and gives up no earlier.
+    /// Less than the one second after which the kernel first retransmits a SYN, so the kernel's own
+    /// connect timeout cannot expire first.
     private static final int KERNEL_ASKS_MS = 900;
 
     private final PeerAddress address;
@@ -29,15 +30,15 @@ final class Probing {
         this.threads = threads;
     }
 
-    /// @param timeoutMs how long to wait before it counts as silent
-    /// @param threads may block
+    /// @param timeoutMs how long to wait before the result is [Probe#SILENT]
+    /// @param threads an executor whose tasks may block
     static CompletableFuture<Probe> of(PeerAddress address, long timeoutMs, Executor threads) {
         var probing = new Probing(address, threads);
         threads.execute(() -> probing.dial(Math.min(timeoutMs, KERNEL_ASKS_MS), FIRST_PAUSE_MS));
         return probing.result.completeOnTimeout(Probe.SILENT, timeoutMs, TimeUnit.MILLISECONDS);
     }
 
-    /// @param pauseMs until the next one follows
+    /// @param pauseMs the delay until the next attempt starts
     private void dial(long leftMs, long pauseMs) {
         if (result.isDone()) {
             return;
@@ -49,8 +50,9 @@ final class Probing {
         result.complete(connect((int) leftMs));
     }
 
-    /// By a plain socket, whose exceptions tell a refusal from silence. Only the kernel's own
-    /// giving up looks like a refusal, and comes later than this waits.
+    /// Uses a plain socket, whose exceptions distinguish a refused connection from a timeout. The
+    /// kernel's own connect timeout also throws `ConnectException`, but it is longer than
+    /// `timeoutMs`.
     private Probe connect(int timeoutMs) {
         var target = new InetSocketAddress(address.host(), address.port());
         if (target.isUnresolved()) {
@@ -66,7 +68,8 @@ final class Probing {
         }
     }
 
-    /// Where nobody listens, the port may by chance be lent to the very connection that dials it.
+    /// Detects a TCP self-connect: if no process listens on a local port, the kernel may choose
+    /// that port as the connection's ephemeral port.
     private static boolean isToItself(Socket dialled) {
         return dialled.getLocalSocketAddress().equals(dialled.getRemoteSocketAddress());
     }

@@ -5,8 +5,8 @@ import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/// Puts an [AcceptorProof] in front of every connection that a port accepts, and keeps no more than
-/// a few that have not given it.
+/// Installs an [AcceptorProof] on every accepted connection and limits the number of
+/// unauthenticated connections.
 @Sharable
 final class SecretGate extends ChannelInboundHandlerAdapter {
     private static final int UNPROVED_MAX = 500;

@@ -8,10 +8,11 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One end of the proof that [PeerSecret] describes. Stands nearest to the socket, and leaves when
-/// the other end has proved itself.
+/// One side of the handshake that [PeerSecret] describes. The handler precedes gRPC in the pipeline
+/// and removes itself when the peer has authenticated.
 abstract class SecretProof extends ByteToMessageDecoder {
-    /// A node answers at once; whoever is silent for so long is none, or hangs.
+    /// A healthy node responds immediately, so a peer that takes this long is unresponsive or not a
+    /// node.
     private static final long PATIENCE_MS = 5_000;
 
     final PeerSecret secret;
@@ -19,7 +20,7 @@ abstract class SecretProof extends ByteToMessageDecoder {
     private final Runnable ended;
     private @Nullable Future<?> end;
 
-    /// @param ended run once, whatever came of it
+    /// @param ended runs once when the handshake ends, whether it succeeded or failed
     SecretProof(PeerSecret secret, Runnable ended) {
         this.secret = secret;
         this.ended = ended;
@@ -34,14 +35,14 @@ abstract class SecretProof extends ByteToMessageDecoder {
         hangUp(ctx);
     }
 
-    /// The other end has had its time. A node that dials tries again, and says nothing of it.
+    /// Called when the handshake times out. The client side reconnects without logging.
     void onSilence(ChannelHandlerContext ctx) {}
 
     static void say(ChannelHandlerContext ctx, ByteBuf word) {
         var _ = ctx.writeAndFlush(word);
     }
 
-    /// At once: gRPC, which stands behind this, would take its time to say goodbye.
+    /// Closes the connection immediately, bypassing gRPC's graceful shutdown.
     static void hangUp(ChannelHandlerContext ctx) {
         var _ = ctx.close();
     }
@@ -61,12 +62,12 @@ abstract class SecretProof extends ByteToMessageDecoder {
                 .writeBytes(ownNonce);
     }
 
-    /// Neither HTTP/2 nor TLS begins with this byte.
+    /// Checks the first byte only: neither HTTP/2 nor TLS starts with it.
     static boolean isGreeting(ByteBuf in) {
         return in.getByte(in.readerIndex()) == PeerSecret.MAGIC[0];
     }
 
-    /// @return the other end's nonce
+    /// @return the peer's nonce
     static byte[] readGreeting(ByteBuf in) {
         in.skipBytes(PeerSecret.GREETING_BYTES - PeerSecret.NONCE_BYTES);
         return read(in, PeerSecret.NONCE_BYTES);

@@ -8,21 +8,26 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Says who was refused, and why: one line for each kind within a while, however often they come
-/// back.
+/// Logs failed inter-node handshakes and their reasons. Each kind of failure is rate-limited
+/// separately.
 final class Strangers {
     static final String TLS_FAILED = "the TLS handshake failed: ";
 
+    /// The GOAWAY debug data for a client without a secret. Part of the protocol: nodes of all
+    /// versions match this text, see [PeerSecret#reason].
+    static final String NO_SECRET_GOAWAY =
+            "a connection was refused: it does not prove that it knows this cluster.secret";
+
     private static final Logger LOGGER = LoggerFactory.getLogger(Strangers.class);
 
-    /// What was wrong with the other end.
+    /// The reason for a failed shared-secret handshake.
     enum Kind {
         ANOTHER_SECRET(
-                "this node's cluster.secret is another one than that of the node it dialled",
-                "a node was refused: its cluster.secret is another one"),
+                "connection to a node failed: cluster.secret does not match",
+                "rejected a connection: cluster.secret does not match"),
         NO_SECRET(
-                "the node that was dialled has no cluster.secret",
-                "a connection was refused: it does not prove that it knows this cluster.secret");
+                "connection to a node failed: the node has no cluster.secret",
+                "rejected a connection: the client did not authenticate with cluster.secret");
 
         private final String ofAcceptor;
         private final String ofDialler;
@@ -32,12 +37,12 @@ final class Strangers {
             this.ofDialler = ofDialler;
         }
 
-        /// For the end that dialled.
+        /// The message for the client side.
         String ofAcceptor() {
             return ofAcceptor;
         }
 
-        /// For the end that was dialled.
+        /// The message for the server side.
         String ofDialler() {
             return ofDialler;
         }
@@ -56,26 +61,26 @@ final class Strangers {
         return hint.isEmpty() ? event : event.addKeyValue("hint", hint);
     }
 
-    /// Somebody at `from` was refused.
+    /// Logs that a connection from `from` was rejected in the shared-secret handshake.
     void note(Kind kind, SocketAddress from) {
         event(kind.name()).addKeyValue("address", from).log(kind.ofDialler());
     }
 
-    /// The node at `to` and this one do not agree.
+    /// Logs that the shared-secret handshake with the node at `to` failed.
     void noteDialled(Kind kind, PeerAddress to) {
         event(kind + " " + to).addKeyValue("address", to).log(kind.ofAcceptor());
     }
 
-    /// No encryption could be agreed upon with somebody at `from`.
+    /// Logs that a connection from `from` was rejected in the TLS handshake or its authorization.
     void note(Throwable cause, SocketAddress from) {
         var reason = reason(cause);
         event(reason)
                 .addKeyValue("address", from)
                 .addKeyValue("reason", reason)
-                .log("a connection was refused: it does not prove that it is one of the nodes");
+                .log("rejected a connection: the client did not authenticate as a node");
     }
 
-    /// The TLS handshake with the node at `to` failed.
+    /// Logs that the TLS handshake with the node at `to` failed.
     void noteDialled(Throwable cause, PeerAddress to) {
         event("TLS " + to)
                 .addKeyValue("address", to)

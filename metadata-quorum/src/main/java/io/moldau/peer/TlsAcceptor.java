@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/// The TLS handshake of an accepted connection. No byte passes in either direction until the other
-/// end has been authorized as a node.
+/// The TLS handshake of an accepted connection. No byte passes in either direction until the client
+/// has been authorized as a node.
 ///
 /// ```
 /// socket | encrypted | SslHandler | decrypted | writes | gRPC

@@ -7,8 +7,8 @@ import java.nio.channels.ClosedChannelException;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/// The TLS handshake of a dialled connection. The handlers behind it see the connection become
-/// active only when the other end has been verified.
+/// The TLS handshake of an outbound connection. The handlers after it see the connection become
+/// active only when the server has been verified.
 final class TlsDialler extends HeldReads {
     private final PeerEngines engines;
     private final PeerAddress address;

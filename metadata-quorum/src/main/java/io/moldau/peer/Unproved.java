@@ -5,12 +5,12 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/// Connections that were accepted and whose other end has not proved yet to be a node. There is a
-/// bound to them: whoever has had the longest time for it goes first, since a node needs a moment.
+/// A bounded set of accepted connections that have not authenticated yet. When it is full, the
+/// oldest connection is closed, because a real node completes the handshake quickly.
 final class Unproved {
     private final int max;
 
-    /// In the order in which they came.
+    /// In the order of acceptance.
     private final Set<Channel> all = Collections.synchronizedSet(new LinkedHashSet<>());
 
     Unproved(int max) {
@@ -24,7 +24,7 @@ final class Unproved {
         all.add(accepted);
     }
 
-    /// It has proved itself, or is gone.
+    /// Removes a connection that has authenticated or closed.
     void remove(Channel accepted) {
         all.remove(accepted);
     }
@@ -33,7 +33,7 @@ final class Unproved {
         synchronized (all) {
             var oldest = all.iterator().next();
             all.remove(oldest);
-            // Past gRPC, which would take its time to say goodbye.
+            // Bypass gRPC, whose graceful shutdown would delay the close.
             var _ = oldest.pipeline().firstContext().close();
         }
     }

@@ -15,24 +15,26 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// What server and channels have in common.
+/// Netty and gRPC configuration that [PeerServer] and [PeerChannels] share.
 final class Wiring {
     static final int MAX_MESSAGE_BYTES = 16 << 20;
 
-    /// Bytes of one stream that may be on their way unread.
+    /// The HTTP/2 flow control window: the unread bytes that one stream may have in flight.
     static final int WINDOW_BYTES = 4 << 20;
 
-    /// Handlers that are at it just now may still answer, if only into the void.
+    /// A quiet period in which running handlers can still write their responses, even to a closed
+    /// connection.
     private static final long CLOSE_QUIET_MS = 200;
 
     private static final long CLOSE_TIMEOUT_MS = 1000;
 
-    /// Linux's own way, as for clients, costs fewer calls of the kernel for every frame.
+    /// The native epoll transport, which client connections use too, needs fewer system calls per
+    /// frame.
     private static final boolean EPOLL = Epoll.isAvailable();
 
     private Wiring() {}
 
-    /// One thread is plenty for a handful of connections: it moves bytes and runs no handler.
+    /// One thread is enough for a few connections: it only does I/O and runs no blocking handlers.
     static EventLoopGroup eventLoop(String name) {
         return new MultiThreadIoEventLoopGroup(
                 1,
@@ -48,8 +50,8 @@ final class Wiring {
         return EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
     }
 
-    /// Handlers and callbacks may wait for a disk or for another node, so each gets a virtual
-    /// thread; those of one call still run one after the other.
+    /// Runs each handler or callback on a virtual thread, because it may wait for a disk or another
+    /// node. gRPC still serializes the callbacks of one call.
     static Executor handlers(String name) {
         var threads = Thread.ofVirtual().name(name).factory();
         return task -> threads.newThread(task).start();

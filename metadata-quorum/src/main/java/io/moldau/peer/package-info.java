@@ -1,9 +1,8 @@
-/// How the nodes of a cluster reach each other: one port, one gRPC server behind it, one connection
-/// to each other node, and mutual TLS around all of it where that is set.
+/// The transport between the nodes of a cluster: one port and one gRPC server per node, one
+/// connection to each other node, and optional mutual TLS and shared-secret authentication.
 ///
-/// What lives here: sockets between nodes and their settings; what is said over them is defined by
-/// whoever adds a service. What it may touch: gRPC and Netty, and no other room. Who calls it: the
-/// quorum, the controller, record replication, and the node's wiring.
+/// This package contains only the sockets and their configuration. The quorum, the controller and
+/// record replication each register their own gRPC services.
 @NullMarked
 package io.moldau.peer;
 

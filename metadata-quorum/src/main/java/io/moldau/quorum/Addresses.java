@@ -11,8 +11,12 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
-/// Where each peer is: as it said itself since it registered, else as it registered last, else as
-/// the quorum's membership says, else as was said when this node joined or when the peer was added.
+/// Resolves the address of a Raft peer from the first of these sources that has one:
+///
+/// 1. the address that the peer has announced since its latest registration;
+/// 2. its latest registration;
+/// 3. the Raft configuration;
+/// 4. the address that was given when this node joined or when the peer was added.
 final class Addresses {
     private record Heard(PeerAddress address, long nodeEpoch) {}
 
@@ -22,7 +26,7 @@ final class Addresses {
     private final Function<RaftPeerId, @Nullable PeerAddress> registered;
     private volatile @Nullable RaftConfiguration membership;
 
-    /// @param nodeEpochs changes with every registration of the peer's node
+    /// @param nodeEpochs returns a peer's node epoch, which changes with every registration
     Addresses(
             Function<RaftPeerId, @Nullable PeerAddress> registered,
             ToLongFunction<RaftPeerId> nodeEpochs) {
@@ -34,7 +38,8 @@ final class Addresses {
         told.put(peer, address);
     }
 
-    /// The peer itself says where it is. That counts until it registers anew.
+    /// Records an address that the peer announced itself. It is valid until the peer registers
+    /// again.
     void heardFrom(RaftPeerId peer, PeerAddress address) {
         var last = heard.get(peer);
         long epoch = nodeEpochs.applyAsLong(peer);
@@ -47,16 +52,16 @@ final class Addresses {
         membership = current;
     }
 
-    /// @throws NoSuchElementException nobody has said where it is
+    /// @throws NoSuchElementException if the peer's address is unknown
     PeerAddress of(RaftPeerId id) {
         var found = find(id);
         if (found == null) {
-            throw new NoSuchElementException("nobody knows where %s is".formatted(id));
+            throw new NoSuchElementException("the address of %s is unknown".formatted(id));
         }
         return found;
     }
 
-    /// `null` when nobody has said where it is.
+    /// Returns `null` if the peer's address is unknown.
     @Nullable PeerAddress find(RaftPeerId id) {
         var said = heard.get(id);
         if (said != null && said.nodeEpoch() == nodeEpochs.applyAsLong(id)) {

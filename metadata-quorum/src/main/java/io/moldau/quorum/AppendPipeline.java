@@ -22,17 +22,19 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
-/// The log on its way to a follower that has all there was: entries go out as they are appended,
-/// several at a time, and what is committed is told as soon as it is.
+/// Streams the log to a follower that has caught up. Entries are sent as they are appended, with
+/// several requests in flight, and the commit index is sent as soon as it advances.
 ///
-/// There is no thread here. Whoever appends, commits or brings an answer does what is to be done,
-/// one at a time ([#pump()]): mostly the thread that has the entry in its hands. At the first
-/// disagreement the pipeline ends, and [PipelinedAppender] finds out where to go on.
+/// The pipeline has no thread. The thread that appends, commits or delivers a response does the
+/// work, one thread at a time ([#pump()]); usually that is the thread that appended the entry. The
+/// pipeline ends at the first rejected append, and [PipelinedAppender] then finds the index at
+/// which to resume.
 final class AppendPipeline implements RaftLink.AppendReplies {
-    /// On its way to a follower at a time; an entry may be larger, and then goes alone.
+    /// The limit on bytes in flight to one follower. A larger entry is sent alone.
     private static final int UNDER_WAY_BYTES_MAX = 2 << 20;
 
-    /// In one message, so that the follower begins to write before all has come.
+    /// The limit for one request, so that the follower starts writing before all entries have
+    /// arrived.
     private static final int MESSAGE_BYTES_MAX = 512 << 10;
 
     private record Sent(long lastIndex, int bytes, long nanos) {}
@@ -50,7 +52,7 @@ final class AppendPipeline implements RaftLink.AppendReplies {
     private volatile long oldestNanos;
     private volatile int waiting;
 
-    // Whoever pumps.
+    // Accessed only by the thread that is pumping.
     private final Deque<Sent> underWay = new ArrayDeque<>();
     private int underWayBytes;
     private TermIndex last;
@@ -58,8 +60,9 @@ final class AppendPipeline implements RaftLink.AppendReplies {
     private @Nullable AppendStream stream;
     private boolean ended;
 
-    /// @param last the last entry that the follower has
-    /// @param onEnd runs once, when the follower's next index is where it has to go on
+    /// @param last the last entry in the follower's log
+    /// @param onEnd runs once, after the follower's next index has been reset to where replication
+    ///     resumes
     AppendPipeline(LogAppender appender, TermIndex last, Runnable onEnd) {
         this.appender = appender;
         this.follower = appender.getFollower();
@@ -67,7 +70,8 @@ final class AppendPipeline implements RaftLink.AppendReplies {
         this.log = appender.getRaftLog();
         this.last = last;
         this.onEnd = onEnd;
-        // The same for all but the entries; what others have committed is no business of this one.
+        // All requests share these fields. The follower does not need the other members' commit
+        // indexes.
         this.template =
                 leader.newAppendEntriesRequestProto(follower, List.of(), null, 0).toBuilder()
                         .clearCommitInfos()
@@ -80,7 +84,7 @@ final class AppendPipeline implements RaftLink.AppendReplies {
         pump();
     }
 
-    /// True until the other end has said that it knows no such stream.
+    /// Returns true unless the follower has reported that it does not implement the stream.
     boolean isKnownThere() {
         return !unknownThere;
     }
@@ -89,7 +93,7 @@ final class AppendPipeline implements RaftLink.AppendReplies {
         return waiting > 0;
     }
 
-    /// True when the follower has left an append unanswered for so long.
+    /// Returns true if the oldest in-flight append has had no response for `ms`.
     boolean isStuckFor(long ms) {
         return waiting > 0 && System.nanoTime() - oldestNanos > TimeUnit.MILLISECONDS.toNanos(ms);
     }
@@ -111,11 +115,11 @@ final class AppendPipeline implements RaftLink.AppendReplies {
         pump();
     }
 
-    /// Sends and tells what there is by now.
+    /// Processes pending responses, then sends new entries and the commit index.
     void pump() {
         int seen = pumping.incrementAndGet();
         if (seen > 1) {
-            return; // Whoever is at it will look again.
+            return; // The thread that is pumping will run another pass.
         }
         do {
             step();
@@ -139,7 +143,7 @@ final class AppendPipeline implements RaftLink.AppendReplies {
                 tellCommitted(stream);
             }
         } catch (RaftLogIOException | RuntimeException failed) {
-            LogAppender.LOG.info("{}: appends one by one again: {}", appender, failed.toString());
+            LogAppender.LOG.info("{}: pipeline failed, falling back to single appends: {}", appender, failed.toString());
             broken = true;
         }
         if (broken) {
@@ -153,7 +157,7 @@ final class AppendPipeline implements RaftLink.AppendReplies {
             broken = true;
             return;
         }
-        // The follower's log is synced in its order: whatever is before this entry is there too.
+        // The follower syncs its log in order, so all earlier entries are durable too.
         long match = reply.getMatchIndex();
         for (var first = underWay.peek();
                 first != null && first.lastIndex() <= match;
@@ -186,7 +190,7 @@ final class AppendPipeline implements RaftLink.AppendReplies {
         for (; next < end && bytes < MESSAGE_BYTES_MAX; next++) {
             var entry = log.get(next);
             if (entry == null) {
-                throw new IllegalStateException("entry %s is gone".formatted(next));
+                throw new IllegalStateException("entry %s is no longer in the log".formatted(next));
             }
             if (bytes > 0 && bytes + entry.getSerializedSize() > RatisSettings.MAX_ENTRY_BYTES) {
                 break;
@@ -208,12 +212,12 @@ final class AppendPipeline implements RaftLink.AppendReplies {
         return true;
     }
 
-    /// An append tells of the commits before it; what nothing follows is told without one. A
-    /// follower takes no notice of what its own disk does not have yet: that is told again once it
-    /// has answered.
+    /// Sends the commit index in an empty append if no append has carried it. A follower ignores a
+    /// commit index beyond its synced entries, so the index is sent again after the follower
+    /// responds.
     private void tellCommitted(AppendStream to) {
         long known = Math.min(log.getLastCommittedIndex(), follower.getMatchIndex());
-        // What it is said to have of it, for whoever asks how far the members are.
+        // Record the follower's commit index for the quorum status.
         follower.updateCommitIndex(known);
         if (known > told) {
             told = known;

@@ -5,23 +5,25 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 
-/// Which entry of each submitter was applied last: part of the replicated state, kept alike by
-/// every node.
+/// The sequence number of each submitter's last applied batch. This is part of the replicated state
+/// and identical on every node.
 ///
-/// A submitter that does not hear of an entry's end, because the leader died, sends it again, and
-/// both may have come into the log. Its entries are numbered from 1; only the next number counts.
-/// So each is applied once, and in the order in which it was submitted.
+/// A submitter resends a batch whose outcome it does not know, for example after a leader failure,
+/// so the log may contain the batch twice. Batches are numbered from 1 and only the next number is
+/// applied. Each batch is therefore applied exactly once and in submission order, as with Kafka's
+/// idempotent producer.
 final class AppliedBatches {
-    /// A submitter is a node from its start to its end: these are a thousand starts back.
+    /// Each process start creates a new submitter, so this covers the last thousand node starts.
     private static final int MAX_SUBMITTERS = 1000;
 
-    /// By the time of their last entry, and not of a look at it: nodes look at different times.
+    /// Ordered by the last applied batch, not by access: reads differ between nodes, and eviction
+    /// must be deterministic.
     private final LinkedHashMap<Long, Long> applied = new LinkedHashMap<>();
 
-    /// Takes note of an entry that is in the log.
+    /// Records a committed batch if it is the submitter's next one.
     ///
-    /// @return false when it is to be passed over: it was applied before, or one before it is
-    ///   missing and will come, and this one after it, again
+    /// @return false if the batch must be skipped: it is a duplicate, or an earlier batch is
+    ///     missing and the submitter will resend both
     boolean take(long submitter, long sequence) {
         if (sequence != lastOf(submitter) + 1) {
             return false;
@@ -51,7 +53,7 @@ final class AppliedBatches {
     static AppliedBatches read(DataInputStream in) throws IOException {
         int count = in.readInt();
         if (count < 0 || count > MAX_SUBMITTERS) {
-            throw new IOException("it has %s submitters".formatted(count));
+            throw new IOException("invalid submitter count %s".formatted(count));
         }
         var ledger = new AppliedBatches();
         for (int i = 0; i < count; i++) {

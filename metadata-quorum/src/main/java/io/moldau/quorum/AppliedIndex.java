@@ -5,7 +5,8 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
-/// How far this node has applied the log, and who waits for it to come further.
+/// The index up to which this node has applied the log, and the futures that wait for a later
+/// index.
 final class AppliedIndex {
     private record Waiter(long index, CompletableFuture<Void> future) {}
 

@@ -15,24 +15,24 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/// The commands that one submitter brings together, and in its hands the state of their journey.
+/// The commands that one submitter sends together, and the state of their delivery.
 ///
 /// ```
 /// batch: submitter 8 | sequence 8 | CommandBatch
 /// entry: 0 8 | committed 8 | (length 4 | batch) *
 /// ```
 ///
-/// Submitter and sequence let every node know a batch that came into the log twice, see
-/// [AppliedBatches]. Batches that reach the leader together share an entry, see [GatheredLog]. Each
-/// entry says up to where the log was committed when it was written, for [LogTail]. Before, an
-/// entry was a batch.
+/// The submitter id and sequence number let every node detect a duplicate batch, see
+/// [AppliedBatches]. Batches that reach the leader together share a log entry, see [GatheredLog].
+/// Each entry records the commit index at the time it was written, for [LogTail]. In the older
+/// format an entry is a single batch.
 final class Batch implements Message {
     static final int HEADER_BYTES = 16;
 
-    /// Before each batch of an entry.
+    /// The size of the length field before each batch of an entry.
     static final int LENGTH_BYTES = 4;
 
-    /// No submitter is called so: what begins with it is an entry, not a batch.
+    /// An invalid submitter id. It marks an entry that is not a single batch in the older format.
     static final long NO_SUBMITTER = 0;
 
     private final long submitter;
@@ -40,7 +40,7 @@ final class Batch implements Message {
     private final List<Submission> submissions;
     private volatile ByteString content;
 
-    // Its submitter's, under that one's lock.
+    // Guarded by the submitter's lock.
     private boolean sent;
     private boolean underWay;
     private boolean abandoned;
@@ -90,7 +90,7 @@ final class Batch implements Message {
         answer = null;
     }
 
-    /// It has to go once more.
+    /// Marks the batch for resending.
     void unsent() {
         sent = false;
     }
@@ -99,7 +99,7 @@ final class Batch implements Message {
         return underWay;
     }
 
-    /// It has been decided, or nobody knows whether it will be.
+    /// Marks the batch as no longer in flight: it was applied, or its outcome is unknown.
     void settled() {
         underWay = false;
     }
@@ -108,7 +108,7 @@ final class Batch implements Message {
         return sentNanos;
     }
 
-    /// What the way into the log says of its last journey.
+    /// Sets the future of the latest append attempt.
     void answeredBy(CompletableFuture<Long> future) {
         answer = future;
     }
@@ -118,7 +118,7 @@ final class Batch implements Message {
         return answer == future;
     }
 
-    /// Nobody needs the answer any more.
+    /// Completes the future of the latest append attempt, whose response is no longer needed.
     void answer(long index) {
         var open = answer;
         if (open != null) {
@@ -137,8 +137,8 @@ final class Batch implements Message {
         return abandoned;
     }
 
-    /// Nobody waits for it any more, but its number must come into the log before the next one can:
-    /// it goes on with no commands in it.
+    /// Removes the commands after their submissions have timed out. The empty batch is still sent,
+    /// because its sequence number must be applied before the next one can be.
     void abandon() {
         abandoned = true;
         content = content(CommandBatch.getDefaultInstance());
@@ -152,9 +152,9 @@ final class Batch implements Message {
         submissions.forEach(submission -> submission.fail(reason));
     }
 
-    /// A batch as a log entry has it.
+    /// A batch as it is stored in a log entry.
     ///
-    /// @param body the commands, encoded
+    /// @param body the encoded commands
     record Part(long submitter, long sequence, ByteString body) {
         private static Part of(ByteString batch) {
             var header = batch.asReadOnlyByteBuffer();
@@ -166,7 +166,7 @@ final class Batch implements Message {
         }
     }
 
-    /// The batches of a log entry, in their order.
+    /// Returns the batches of a log entry in order.
     static List<Part> parts(ByteString entry) {
         var bytes = entry.asReadOnlyByteBuffer();
         if (bytes.getLong() != NO_SUBMITTER) {
@@ -182,8 +182,7 @@ final class Batch implements Message {
         return parts;
     }
 
-    /// Up to which index the log was committed when this entry was written; -1 when it does not
-    /// say.
+    /// Returns the commit index at the time the entry was written, or -1 if the entry has none.
     static long committedIn(ByteString entry) {
         var bytes = entry.asReadOnlyByteBuffer();
         return bytes.remaining() >= HEADER_BYTES && bytes.getLong() == NO_SUBMITTER
@@ -191,7 +190,7 @@ final class Batch implements Message {
                 : -1;
     }
 
-    /// One log entry of these batches, of which there may be none.
+    /// Encodes a log entry that contains these batches. The list may be empty.
     static ByteString entry(long committed, List<ByteString> batches) {
         int size = HEADER_BYTES;
         for (var batch : batches) {
@@ -204,7 +203,7 @@ final class Batch implements Message {
         return UnsafeByteOperations.unsafeWrap(entry.array());
     }
 
-    /// Loads the classes of the messages.
+    /// Loads the Protobuf message classes.
     static void warmUp() {
         var content = new Batch(1, 1, List.of()).getContent();
         parts(entry(0, List.of(content))).forEach(Part::commands);
@@ -213,7 +212,7 @@ final class Batch implements Message {
     private static List<MetadataCommand> decode(ByteString body) {
         try {
             var in = CodedInputStream.newInstance(body.asReadOnlyByteBuffer());
-            in.enableAliasing(true); // What a command holds as bytes stays where it is.
+            in.enableAliasing(true); // Avoids copying the commands' bytes fields.
             var batch = CommandBatch.parseFrom(in);
             var commands = new ArrayList<MetadataCommand>(batch.getCommandsCount());
             for (var command : batch.getCommandsList()) {

@@ -10,20 +10,20 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
-/// How far one follower may apply its log, and whether it has been told.
+/// Tracks the commit index that was sent to one follower, and builds the requests that advance it.
 ///
-/// An append tells of the commits before it. What nothing follows is told of by an append without
-/// entries: Ratis itself would leave that to its next heartbeat, or write one more log entry for
-/// it.
+/// Every append carries the commit index. If no append follows a commit, an empty append carries
+/// it. Ratis would instead wait for the next heartbeat or write an additional log entry.
 final class CommitNews {
     private final LogAppender appender;
     private final BooleanSupplier stream;
 
-    // Under this object's lock.
+    // Guarded by this object's lock.
     private @Nullable AppendEntriesRequestProto lastAppend;
     private long told = -1;
 
-    /// @param stream tells the follower what is committed, or says that there is no stream to it
+    /// @param stream sends the commit index on the follower's append stream; returns false if there
+    ///     is no stream
     CommitNews(LogAppender appender, BooleanSupplier stream) {
         this.appender = appender;
         this.stream = stream;
@@ -33,9 +33,10 @@ final class CommitNews {
         return appender.getFollower();
     }
 
-    /// The follower has answered an append.
+    /// Handles the follower's response to an append.
     ///
-    /// @return what to tell it now; nothing when the next append is about to
+    /// @return the commit notification to send now; empty if the next append will carry the commit
+    ///     index
     synchronized Optional<AppendEntriesRequestProto> onAppended(
             AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
         if (reply.getResult() != AppendResult.SUCCESS || request.getEntriesCount() == 0) {
@@ -47,8 +48,8 @@ final class CommitNews {
         return more ? Optional.empty() : news(request);
     }
 
-    /// Something was committed, and no append follows at once. A follower that has a stream hears
-    /// of it there.
+    /// Handles a commit that no append follows immediately. A follower that has an append stream is
+    /// notified on that stream.
     Optional<AppendEntriesRequestProto> onCommitted() {
         return stream.getAsBoolean() ? Optional.empty() : afterLastAppend();
     }

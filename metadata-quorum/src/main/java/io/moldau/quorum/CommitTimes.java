@@ -3,15 +3,15 @@ package io.moldau.quorum;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/// How long the entries of this node took to be committed, and applied here.
+/// The latency of this node's batches, from sending until they are committed and applied locally.
 public final class CommitTimes {
     private final LongAdder entries = new LongAdder();
     private final LongAdder nanos = new LongAdder();
 
-    /// Sums since the node's start.
+    /// Totals since the node started.
     public record Reading(long entries, long nanos) {
-        /// The average in milliseconds of what has come since an `earlier` reading; NaN when
-        /// nothing has.
+        /// Returns the average latency in milliseconds since an `earlier` reading, or NaN if no
+        /// batch was applied.
         public double since(Reading earlier) {
             return (nanos - earlier.nanos)
                     / (double) TimeUnit.MILLISECONDS.toNanos(1)

@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Elections that do not wait for a leader's silence to last.
+/// Starts elections without waiting for the election timeout.
 ///
-/// When a leader hands its office over, Ratis has it call its successor, who then stands for
-/// election at once: no vote is asked for in advance, otherwise it is an election like any other.
-/// Where the leader is dead the node tells itself, in that one's name.
+/// To transfer leadership, a Ratis leader sends a StartLeaderElection request (Raft's TimeoutNow)
+/// to its successor, which starts an election immediately. That election skips the pre-vote and is
+/// otherwise normal. If the leader has failed, a node sends the same request to itself on the
+/// leader's behalf.
 final class Election {
     private static final Logger LOGGER = LoggerFactory.getLogger(Election.class);
 
@@ -32,9 +33,9 @@ final class Election {
 
     private Election() {}
 
-    /// Hands the leadership over to another voter that is alive.
+    /// Transfers leadership to another live voter.
     ///
-    /// @return completes when there is another leader, or it could not be done in time
+    /// @return a future that completes when the transfer has succeeded, failed or timed out
     static CompletableFuture<Void> handOver(RaftNode node) {
         var successor = node.leads() ? successor(node.division()) : null;
         if (successor == null) {
@@ -56,16 +57,16 @@ final class Election {
                         LOGGER.atInfo()
                                 .addKeyValue("to", successor)
                                 .addKeyValue("done", failure == null && reply.isSuccess())
-                                .log("handed the leadership of the quorum over");
+                                .log("quorum leadership transfer ended");
                         return null;
                     });
         } catch (IOException | RuntimeException refused) {
-            LOGGER.atInfo().setCause(refused).log("could not hand the leadership over");
+            LOGGER.atInfo().setCause(refused).log("quorum leadership transfer failed");
             return CompletableFuture.completedFuture(null);
         }
     }
 
-    /// The voter that was heard of last.
+    /// Returns the live voter that responded most recently.
     private static @Nullable RaftPeerId successor(RaftServer.Division division) {
         var leaderInfo = division.getInfo().getRoleInfoProto().getLeaderInfo();
         return leaderInfo.getFollowerInfoList().stream()
@@ -77,14 +78,14 @@ final class Election {
                 .orElse(null);
     }
 
-    /// Stands for the place of `gone`. Not where a later term has begun: then another voter stands
-    /// already or has won, and Ratis would refuse this one besides.
+    /// Starts an election to replace the failed leader. Does nothing if a later term has started:
+    /// another voter is then a candidate or has won, and Ratis would reject the request.
     static void force(RaftNode node, int gone) {
         var division = node.division();
         var info = division.getInfo();
         var leader = info.getLeaderId();
         if (!info.isFollower() || leader == null || PeerIds.nodeId(leader) != gone) {
-            return; // Listens, leads, or is at it already.
+            return; // This node is an observer, the leader or a candidate, or follows another leader.
         }
         var last =
                 TermIndexProto.newBuilder()
@@ -109,7 +110,7 @@ final class Election {
                     .addKeyValue("started", reply.getServerReply().getSuccess())
                     .log("forced an election");
         } catch (IOException refused) {
-            LOGGER.atInfo().setCause(refused).log("could not force an election");
+            LOGGER.atInfo().setCause(refused).log("failed to force an election");
         }
     }
 }

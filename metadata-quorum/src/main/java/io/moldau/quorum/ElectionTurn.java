@@ -14,22 +14,24 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/// Whose turn it is to stand for the place of a leader that is gone.
+/// Determines the order in which voters start an election after the leader has failed.
 ///
-/// Two that stood at once would each vote for themselves, and one that lacks what another voter has
-/// would not be voted for; either costs a term, and in a term that has no leader Ratis lets nobody
-/// be told to stand: its own time-outs decide then, which takes a second. Hence the voters that are
-/// left ask each other how far their logs go, and stand in that order.
+/// Two simultaneous candidates split the vote, and a candidate whose log is behind another voter's
+/// does not get that vote. Either case wastes a term. In a term without a leader Ratis does not
+/// accept a forced election, so the next election waits for its timeout of up to a second. The
+/// remaining voters therefore exchange their log end offsets and start elections in that order.
 final class ElectionTurn {
-    /// Whoever has not answered by then is taken to be as far as this node.
+    /// The timeout for a voter's log end offset. A voter that does not respond is assumed to have
+    /// the same log end offset as this node.
     static final long ASK_MS = 100;
 
-    /// What an election takes even on a machine that is far too busy: whoever comes after has then
-    /// heard of it.
+    /// The delay per preceding voter. An election completes within this time even on an overloaded
+    /// machine, so the next voter learns of it before it starts its own.
     static final long TURN_MS = 500;
 
-    /// What was under way to a log when it was asked for may have arrived since, so that two take
-    /// themselves for the first: the one with the higher id leaves the other this long.
+    /// An additional delay per voter with a lower id. Entries that were in flight during the
+    /// exchange can make two voters each rank themselves first; this delay keeps them from starting
+    /// together.
     static final long HEAD_START_MS = 150;
 
     private ElectionTurn() {}
@@ -78,7 +80,8 @@ final class ElectionTurn {
         }
     }
 
-    /// What a node says of itself; of the others it knows little.
+    /// Reads only the responding node's own log end offset: a follower's view of other voters is
+    /// incomplete.
     private static Optional<Long> ownLogEnd(int id, QuorumStatus status) {
         return status.voters().stream()
                 .filter(voter -> voter.id() == id)
@@ -86,8 +89,8 @@ final class ElectionTurn {
                 .findFirst();
     }
 
-    /// How long `self` leaves it to others: first come those with more of the log, and of those who
-    /// have as much the ones with lower ids. Nothing for a node that does not vote.
+    /// Returns how long `self` waits before it starts an election. Voters with longer logs go
+    /// first, and ties go to the lower id. Empty if `self` is not a voter.
     static OptionalLong delayMs(int self, List<Integer> voters, Map<Integer, Long> logEnds) {
         if (!voters.contains(self)) {
             return OptionalLong.empty();

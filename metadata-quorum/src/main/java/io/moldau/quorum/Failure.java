@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The first reason why the quorum cannot go on, told once to everyone who asked for it, late
-/// comers included. Nothing is a failure any more once the quorum is closed on purpose.
+/// The first fatal error of the quorum. Each listener is notified once, even if it registers after
+/// the error. Errors that are reported during a deliberate close are ignored.
 final class Failure {
     private final List<Consumer<String>> listeners = new ArrayList<>();
     private @Nullable String reason;

@@ -16,33 +16,33 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/// The log of the node that leads, for all who bring entries to it: what comes while one entry is
-/// on its way to a majority's disks goes into the next one together, whichever node it comes from.
-/// An entry costs every node a write, a sync and a dozen hand-overs between threads, however much
-/// is in it.
+/// Group commit on the quorum leader. Batches that arrive while an entry is being replicated are
+/// combined into the next entry, regardless of the node that sent them. Whatever its size, an entry
+/// costs every node a write, a sync and about a dozen thread switches.
 ///
-/// Those who are answered together come back one after the other: where an entry takes long, the
-/// next one waits a little until as many are there as last time. Only where more waits than a part
-/// of an entry does the next one not wait for the one before.
+/// Callers that receive their responses together send their next requests at slightly different
+/// times. If entries are slow, the next entry therefore lingers briefly until as many batches are
+/// waiting as the previous entry contained. Only one entry is in flight unless many bytes are
+/// waiting.
 ///
-/// A while after the last entry another one follows that has nothing in it but the note that all
-/// before is committed.
+/// Shortly after the last entry, an empty entry (a commit marker) records that all earlier entries
+/// are committed.
 ///
-/// There is no thread here; whoever brings something, or the end of an entry, sends what can be
-/// sent, one at a time, so that the order holds.
+/// This class has no thread. The thread that appends a batch or completes an entry sends what is
+/// ready, one thread at a time, which preserves the order.
 final class GatheredLog implements Route {
-    /// Entries under way at a time, when much waits.
+    /// The maximum number of entries in flight, used only if many bytes are waiting.
     private static final int DEPTH = 4;
 
     private static final int MUCH_BYTES = 128 * 1024;
     private static final int MAX_BYTES = 900 * 1024;
 
-    /// Whoever waits has given up by then.
+    /// Submitters have timed out their appends by then.
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Where an entry takes less than this nobody is waited for.
+    /// The appender does not linger if the previous entry took less than this.
     private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final long PATIENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
@@ -56,7 +56,7 @@ final class GatheredLog implements Route {
     private final Runnable idle;
     private final AtomicInteger sending = new AtomicInteger();
 
-    // Under this object's lock.
+    // Guarded by this object's lock.
     private final Queue<Waiting> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private int underWay;
@@ -68,9 +68,9 @@ final class GatheredLog implements Route {
     private boolean patient;
     private long round;
 
-    /// @param log this node's own
-    /// @param committed index up to which it is committed
-    /// @param idle told when an entry is applied and none follows at its heels
+    /// @param log appends to this node's own log
+    /// @param committed returns the commit index
+    /// @param idle runs when an entry has been applied and no other entry is in flight
     GatheredLog(Route log, LongSupplier committed, Runnable idle) {
         this.log = log;
         this.committed = committed;
@@ -92,7 +92,7 @@ final class GatheredLog implements Route {
     private void sendAll() {
         int seen = sending.incrementAndGet();
         if (seen > 1) {
-            return; // Whoever is at it will look again.
+            return; // The thread that is sending will run another pass.
         }
         do {
             for (var together = next(); together != null; together = next()) {
@@ -142,7 +142,7 @@ final class GatheredLog implements Route {
     private void sendWhatIsThere(long waitedFor) {
         synchronized (this) {
             if (round != waitedFor) {
-                return; // It has been sent meanwhile.
+                return; // The batches have already been sent.
             }
             patient = false;
             lastCount = 0;
@@ -170,7 +170,7 @@ final class GatheredLog implements Route {
     private synchronized void took(Sent sent) {
         entries.remove(sent);
         underWay--;
-        check(underWay >= 0, "a log entry ended twice");
+        check(underWay >= 0, "a log entry completed twice");
         lastNanos = System.nanoTime() - sent.beganNanos();
     }
 
@@ -195,7 +195,7 @@ final class GatheredLog implements Route {
         return underWay == 0;
     }
 
-    /// One look at the clock in a second, however many entries there are.
+    /// Schedules at most one timer per second, regardless of the number of entries.
     private synchronized void tickLater() {
         if (!tickScheduled) {
             tickScheduled = true;
@@ -222,13 +222,14 @@ final class GatheredLog implements Route {
         late.forEach(sent ->
                 sent.end()
                         .completeExceptionally(
-                                new QuorumUnavailableException("no majority has the entry yet")));
+                                new QuorumUnavailableException("timed out waiting for a majority to acknowledge the entry")));
         if (idleNow) {
             note();
         }
     }
 
-    /// Not while something is under way, which will ask for a note itself.
+    /// Appends a commit marker, unless an entry is in flight: that entry will request its own
+    /// marker.
     private void note() {
         synchronized (this) {
             if (!noteDue || underWay > 0) {

@@ -20,14 +20,15 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.jspecify.annotations.Nullable;
 
-/// Whose data a quorum directory holds: `quorum.properties`. Its directory id is drawn before
-/// anything else; the rest is added when the node comes to belong to a cluster.
+/// The contents of `quorum.properties`, which identifies the cluster and node that own a quorum
+/// directory. The directory id is generated first; the other fields are added when the node joins a
+/// cluster.
 ///
-/// @param directoryId names this directory among the voters, as in DescribeQuorum
-/// @param clusterId `null` while it belongs to none
-/// @param nodeId -1 while it belongs to no cluster
-/// @param voters of the quorum as this node knew them last; empty for a quorum of one
-/// @param listeners likewise
+/// @param directoryId identifies this directory among the voters, as in DescribeQuorum
+/// @param clusterId `null` until the node belongs to a cluster
+/// @param nodeId -1 until the node belongs to a cluster
+/// @param voters the last known voters; empty for a single-node quorum
+/// @param listeners the last known observers
 public record Identity(
         Uuid directoryId,
         @Nullable String clusterId,
@@ -41,10 +42,11 @@ public record Identity(
         listeners = List.copyOf(listeners);
     }
 
-    /// The identity of the directory; it is created, and its id drawn, when there is none.
+    /// Returns the identity of the directory, and creates one with a random directory id if there
+    /// is none.
     ///
-    /// @throws IOException it can be neither read nor written
-    /// @throws QuorumStartException it is damaged
+    /// @throws IOException if the file cannot be read or written
+    /// @throws QuorumStartException if the file is corrupt
     public static Identity at(Path dir) throws IOException {
         var known = read(dir.resolve(FILE));
         if (known != null) {
@@ -65,7 +67,8 @@ public record Identity(
         return Optional.ofNullable(read(dir.resolve(FILE)));
     }
 
-    /// Whether `dir` holds this cluster's metadata log, or a snapshot, up to `index` at least.
+    /// Returns true if `dir` holds this cluster's metadata log, or a snapshot, up to at least
+    /// `index`.
     public boolean hasLogUpTo(Path dir, long index) throws IOException {
         return clusterId != null
                 && QuorumDirectory.reaches(dir.resolve(groupId().toString()), index);
@@ -75,9 +78,9 @@ public record Identity(
         return new Identity(Uuid.randomUuid(), null, -1, List.of(), List.of());
     }
 
-    /// Reads the directory's identity, or gives it one.
+    /// Reads the directory's identity, or assigns the configured cluster and node to the directory.
     ///
-    /// @throws QuorumStartException the directory is another cluster's or another node's
+    /// @throws QuorumStartException if the directory belongs to another cluster or node
     static Identity of(QuorumConfig config) throws IOException {
         var known = read(config.dir().resolve(FILE));
         if (known != null && known.clusterId() != null) {
@@ -111,7 +114,7 @@ public record Identity(
         };
     }
 
-    /// Notes who belongs to the quorum by now.
+    /// Returns a copy with the current members of the quorum.
     Identity withMembers(List<Member> nowVoting, List<Member> nowListening) {
         return new Identity(directoryId, clusterId, nodeId, nowVoting, nowListening);
     }
@@ -124,23 +127,21 @@ public record Identity(
         var expected = config.group().clusterId();
         if (expected != null && !expected.equals(clusterId)) {
             throw new QuorumStartException(
-                    ("The directory %s holds data of cluster %s, but this node belongs to cluster"
-                                    + " %s: give it the right data directory, or an empty one.")
+                    ("The directory %s holds data of cluster %s, but this node belongs to cluster %s: configure the correct data directory, or an empty one.")
                             .formatted(config.dir(), clusterId, expected));
         }
         if (config.nodeId() != nodeId) {
             throw new QuorumStartException(
-                    ("The directory %s holds data of node %s, but this is node %s: set node.id to"
-                                    + " %s, or give it another data directory.")
+                    ("The directory %s holds data of node %s, but this is node %s: set node.id to %s, or configure another data directory.")
                             .formatted(config.dir(), nodeId, config.nodeId(), nodeId));
         }
     }
 
     String cluster() {
-        return Objects.requireNonNull(clusterId, "it belongs to no cluster yet");
+        return Objects.requireNonNull(clusterId, "the directory does not belong to a cluster yet");
     }
 
-    /// The Raft group's id: the cluster id, or what it hashes to when it is no uuid.
+    /// Returns the Raft group id: the cluster id, or its hash if it is not a UUID.
     UUID groupId() {
         try {
             var id = Uuid.fromString(cluster());
@@ -150,7 +151,7 @@ public record Identity(
         }
     }
 
-    /// Those whom Ratis is to begin with.
+    /// Returns the initial Raft configuration for Ratis.
     List<RaftPeer> peers() {
         if (voters.isEmpty()) {
             return List.of(new Member(nodeId, directoryId, null).peer(RaftPeerRole.FOLLOWER));
@@ -175,8 +176,8 @@ public record Identity(
         return members.isEmpty() ? "" : "%s=%s%n".formatted(key, listed);
     }
 
-    /// @return `null` when there is none, or it is empty: the power failed while it was written,
-    ///   and nothing was written after it
+    /// @return `null` if the file is missing or empty. It is empty if the power failed during its
+    ///     first write, in which case nothing else has been written
     private static @Nullable Identity read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return null;

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Makes one command of what a node's leaders ask for at the same time: when a node comes back with
-/// thousands of partitions, each of their leaders reports it in sync.
+/// Combines the ISR changes that a node's partition leaders submit at the same time into one
+/// command. When a node with thousands of partitions restarts, the leader of each one adds it to
+/// the ISR.
 final class JointSubmissions {
     private JointSubmissions() {}
 
-    /// The same submissions in the same order, but for each row of [ChangeIsr]s one [ChangeIsrs].
+    /// Returns the submissions in the same order, with each run of consecutive [ChangeIsr] commands
+    /// replaced by one [ChangeIsrs].
     static List<Submission> of(List<Submission> waiting) {
         var joint = new ArrayList<Submission>();
         int next = 0;
@@ -40,8 +42,8 @@ final class JointSubmissions {
         return (ChangeIsr) submission.command();
     }
 
-    /// Changes of different partitions do not depend on each other, so those of a topic come
-    /// together; those of one partition keep their order.
+    /// Groups the changes by topic. Changes to different partitions are independent, and the stable
+    /// sort preserves the order of changes to one partition.
     private static Submission join(List<Submission> row) {
         var byTopic = new ArrayList<>(row);
         byTopic.sort(Comparator.comparing(submission -> change(submission).topicId()));
@@ -60,7 +62,7 @@ final class JointSubmissions {
                 future.complete(outcomes.get(i));
             } else {
                 future.completeExceptionally(
-                        failure == null ? new IllegalStateException("not decided") : failure);
+                        failure == null ? new IllegalStateException("the combined command has no outcome per change") : failure);
             }
         }
     }

@@ -1,13 +1,15 @@
 package io.moldau.quorum;
 
-/// Who wants to know who leads the quorum.
+/// Receives changes of the quorum leader.
 @FunctionalInterface
 public interface LeaderListener {
-    /// Another node leads, or this one does so now or no longer. Told one after the other, on a
-    /// thread of their own: it may wait, but the next news waits with it.
+    /// Called when the leader changes, or when this node becomes or ceases to be the leader. Calls
+    /// are serialized on a separate thread. A listener may block, but that delays later
+    /// notifications.
     ///
-    /// @param term Raft's term
-    /// @param leaderNodeId -1 when nobody leads as far as this node knows
-    /// @param isMe this node leads, and has applied all that was acknowledged under earlier leaders
+    /// @param term the Raft term
+    /// @param leaderNodeId -1 if this node knows of no leader
+    /// @param isMe true if this node is the leader and has applied all entries that earlier leaders
+    ///     committed
     void changed(long term, int leaderNodeId, boolean isMe);
 }

@@ -7,9 +7,9 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who leads, as far as this node knows, and who wants to be told.
+/// Tracks the quorum leader as this node knows it and notifies listeners of changes.
 ///
-/// Ratis tells of it while it holds its locks; listeners are therefore told by another thread.
+/// Ratis reports changes while it holds its locks, so the listeners run on another thread.
 final class Leadership {
     private static final Logger LOGGER = LoggerFactory.getLogger(Leadership.class);
     private static final Executor THREADS =
@@ -47,7 +47,7 @@ final class Leadership {
                             .exceptionally(failure -> {
                                 LOGGER.atError()
                                         .setCause(failure)
-                                        .log("a listener failed on a new leader");
+                                        .log("quorum leader listener failed");
                                 return null;
                             });
         }

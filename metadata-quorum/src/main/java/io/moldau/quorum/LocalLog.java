@@ -14,8 +14,8 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// The log of this node's division, for as long as it leads; brought straight to Ratis, with no hop
-/// to another thread.
+/// Appends to this node's Raft log while it is the leader. It calls Ratis directly, without a
+/// thread switch.
 final class LocalLog implements Route {
     private final RaftServer.Division division;
     private final ClientId clientId = ClientId.randomId();
@@ -41,7 +41,8 @@ final class LocalLog implements Route {
     }
 
     private RaftClientRequest request(Message entry, long callId) {
-        // Ratis remembers every answer for a while unless told that it has arrived.
+        // Ratis keeps every response in its retry cache until it expires or the client acknowledges
+        // it.
         var acknowledged = new ArrayList<Long>();
         for (var id = replied.poll(); id != null; id = replied.poll()) {
             acknowledged.add(id);
@@ -62,7 +63,7 @@ final class LocalLog implements Route {
         if (reply == null || !reply.isSuccess()) {
             var cause = reply == null ? null : reply.getException();
             throw new QuorumUnavailableException(
-                    "the metadata quorum has no leader here",
+                    "this node is not the metadata quorum leader",
                     cause == null ? new IOException("no reason given") : cause);
         }
         return reply.getLogIndex();

@@ -12,18 +12,20 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Cuts what a crash left at the end of Ratis's open log segment. Ratis itself refuses to start on
-/// it, or, told to be lenient, would drop acknowledged entries as well.
+/// Truncates the partial write that a crash left at the end of Ratis's open log segment. Ratis
+/// itself either fails to start on it or, with a lenient corruption policy, also drops acknowledged
+/// entries.
 ///
 /// ```
 /// segment: "RaftLog1" entry* zeros*
 /// entry:   varint length | LogEntryProto | CRC-32C of both, big-endian
 /// ```
 ///
-/// An entry is acknowledged only after it was synced, and each entry says how far all was committed
-/// when it was written, see [Batch] (older logs have such notes of Ratis's own). So whatever stands
-/// behind a bad entry was never acknowledged, unless such a note follows that counts the bad one as
-/// committed. The first is cut. The second is damage of another kind, and the start is refused.
+/// An entry is acknowledged only after it has been synced, and each entry records the commit index
+/// at the time it was written, see [Batch] (older logs have Ratis's metadata entries for this). An
+/// invalid entry and everything after it are therefore treated as unacknowledged and truncated,
+/// unless a later entry records the invalid one as committed. In that case the log is corrupt and
+/// startup fails.
 final class LogTail {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogTail.class);
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
@@ -34,7 +36,7 @@ final class LogTail {
 
     private static final int INDEX_TAG = 2 << 3;
 
-    /// Entries that may lie between a bad one and the next whole one.
+    /// The maximum index gap between an invalid entry and the next valid one.
     private static final long INDEX_SPAN = 1_000_000;
 
     private final Path file;
@@ -43,7 +45,7 @@ final class LogTail {
     private long lastTerm;
     private long lastIndex;
 
-    // Of the entry that was looked at last.
+    // These describe the entry that was parsed last.
     private long entryTerm;
     private long entryIndex;
     private int bodyPosition;
@@ -54,9 +56,9 @@ final class LogTail {
         this.lastIndex = startIndex - 1;
     }
 
-    /// Mends the open segment `file`, whose first entry has the index `startIndex`.
+    /// Repairs the open segment `file`, whose first entry has the index `startIndex`.
     ///
-    /// @throws QuorumStartException acknowledged entries are damaged
+    /// @throws QuorumStartException if acknowledged entries are corrupt
     static void mend(Path file, long startIndex) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int length = soundLength(file, bytes, startIndex);
@@ -66,26 +68,27 @@ final class LogTail {
         LOGGER.atWarn()
                 .addKeyValue("file", file)
                 .addKeyValue("position", length)
-                .log("cut the torn end of the metadata log; nothing in it was acknowledged");
+                .log("truncated a partial write at the end of the metadata log; it was never acknowledged");
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(length);
             channel.force(true);
         }
     }
 
-    /// How much of a segment Ratis can read: all of it, or up to where its torn end begins.
+    /// Returns the number of bytes of a segment that Ratis can read: the whole segment, or the part
+    /// before a partial write.
     ///
-    /// @throws QuorumStartException acknowledged entries are damaged
+    /// @throws QuorumStartException if acknowledged entries are corrupt
     static int soundLength(Path file, byte[] bytes, long startIndex) throws IOException {
         return new LogTail(file, ByteBuffer.wrap(bytes), startIndex).soundLength();
     }
 
-    /// The term of the last whole entry of a segment; 0 when it has none.
+    /// Returns the term of the segment's last valid entry, or 0 if it has none.
     static long lastTerm(Path file, long startIndex) throws IOException {
         return scanned(file, startIndex).lastTerm;
     }
 
-    /// The index of the last whole entry of a segment; `startIndex - 1` when it has none.
+    /// Returns the index of the segment's last valid entry, or `startIndex - 1` if it has none.
     static long lastIndex(Path file, long startIndex) throws IOException {
         return scanned(file, startIndex).lastIndex;
     }
@@ -101,13 +104,11 @@ final class LogTail {
     private int soundLength() throws IOException {
         int end = hasHeader() ? endOfWholeEntries() : 0;
         if (zerosFrom(Math.max(end, matchingHeaderBytes()))) {
-            return bytes.limit(); // Not written yet: Ratis allocates ahead.
+            return bytes.limit(); // Ratis preallocated the rest of the file.
         }
         if (committedBehind(Math.max(end, 1)) > lastIndex) {
             throw new QuorumStartException(
-                    ("The metadata log %s is damaged at byte %s, among changes that were"
-                                    + " acknowledged: restore the directory from a backup or from"
-                                    + " another node.")
+                    ("The metadata log %s is corrupt at byte %s, within acknowledged entries: restore the directory from a backup or from another node.")
                             .formatted(file, end));
         }
         return end;
@@ -145,7 +146,8 @@ final class LogTail {
         return position;
     }
 
-    /// The highest commit index noted in any whole entry behind `from`; -1 when there is none.
+    /// Returns the highest commit index recorded in any valid entry after `from`, or -1 if there is
+    /// none.
     private long committedBehind(int from) throws IOException {
         long committed = -1;
         int position = from;
@@ -170,7 +172,7 @@ final class LogTail {
         return entry.hasMetadataEntry() ? entry.getMetadataEntry().getCommitIndex() : -1;
     }
 
-    /// @return the position after the entry, or -1 when there is no whole one
+    /// @return the position after the entry, or -1 if no valid entry starts at `position`
     private int wholeEntryAt(int position) {
         bytes.position(position);
         long length = varint();
@@ -178,12 +180,12 @@ final class LogTail {
         if (length <= 0 || bodyPosition + length + CRC_BYTES > bytes.limit()) {
             return -1;
         }
-        // Cheap looks first: this may be any byte of garbage.
+        // Do the cheap checks before the CRC: the position may be anywhere in corrupt data.
         long term = 0;
         if (tagIs(TERM_TAG)) {
             term = varint();
         }
-        // Index 0 is the default, hence not written.
+        // Protobuf omits index 0, the default value.
         long index = tagIs(INDEX_TAG) ? varint() : 0;
         if (term < lastTerm || index <= lastIndex || index > lastIndex + INDEX_SPAN) {
             return -1;
@@ -207,7 +209,7 @@ final class LogTail {
         return true;
     }
 
-    /// @return -1 when there is none
+    /// @return -1 if there is no valid varint
     private long varint() {
         long value = 0;
         for (int shift = 0; shift < 64 && bytes.hasRemaining(); shift += 7) {

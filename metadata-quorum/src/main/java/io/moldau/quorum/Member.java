@@ -7,12 +7,12 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
-/// A node in the quorum, whether it votes or listens.
+/// A voter or observer of the quorum.
 ///
-/// @param directoryId names its metadata directory: a node whose disk was lost comes back as
-///   another member
-/// @param address where it was when it became a member; `null` for one that began alone and without
-///   a port. Where it is now: see [MetadataQuorum#addressOf]
+/// @param directoryId identifies its metadata directory: a node that lost its disk rejoins as a
+///     different member
+/// @param address its address when it became a member; `null` if it started as a single node
+///     without an inter-node port. [MetadataQuorum#addressOf] returns the current address
 public record Member(int nodeId, Uuid directoryId, @Nullable PeerAddress address) {
     RaftPeerId peerId() {
         return PeerIds.of(nodeId, directoryId);
@@ -28,13 +28,13 @@ public record Member(int nodeId, Uuid directoryId, @Nullable PeerAddress address
                 PeerIds.nodeId(peer.getId()), PeerIds.directoryId(peer.getId()), addressOf(peer));
     }
 
-    /// What the quorum's membership says of where a peer is.
+    /// Returns the peer's address in the Raft configuration.
     static @Nullable PeerAddress addressOf(@Nullable RaftPeer peer) {
         var address = peer == null ? null : peer.getAddress();
         return address == null || address.isEmpty() ? null : PeerAddress.parse(address, 0);
     }
 
-    /// `<node id>@<directory id>`, and `@<host>:<port>` where that is known.
+    /// Returns `<node id>@<directory id>`, followed by `@<host>:<port>` if the address is known.
     String text() {
         return address == null ? peerId().toString() : peerId() + "@" + address;
     }
@@ -42,7 +42,7 @@ public record Member(int nodeId, Uuid directoryId, @Nullable PeerAddress address
     static Member parse(String text) {
         var parts = text.split("@", 3);
         if (parts.length < 2) {
-            throw new IllegalArgumentException("'%s' names no member".formatted(text));
+            throw new IllegalArgumentException("'%s' is not a valid quorum member".formatted(text));
         }
         return new Member(
                 Integer.parseInt(parts[0]),

@@ -19,11 +19,11 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Who belongs to the quorum, and the changes to that.
+/// Reads and changes the voters and observers of the quorum.
 ///
-/// Changes are made by the node that leads, one after the other, each by one member: two at a time
-/// could leave two majorities that do not overlap. Every change that is already so is done at once,
-/// so a change may be asked for again when its end is not known.
+/// Only the leader makes changes. They are serialized and change one member each, because changing
+/// two at once could produce two disjoint majorities. Changes are idempotent, so a change with an
+/// unknown outcome may be retried.
 public final class Membership {
     private static final long CHANGE_TIMEOUT_MS = 20_000;
     private static final long RETRY_MS = 50;
@@ -89,12 +89,12 @@ public final class Membership {
         return Roles.of(lives.node().division());
     }
 
-    /// Who votes, and where they are by now.
+    /// Returns the voters with their current addresses.
     public List<Member> voters() {
         return roles().voters().stream().map(this::member).toList();
     }
 
-    /// Who listens, and where they are by now.
+    /// Returns the observers with their current addresses.
     public List<Member> listeners() {
         return roles().listeners().stream().map(this::member).toList();
     }
@@ -104,8 +104,8 @@ public final class Membership {
         return new Member(noted.nodeId(), noted.directoryId(), addresses.find(peer.getId()));
     }
 
-    /// Makes a node that has started, as one that joins, a member: as a listener first, for only
-    /// one that has caught up may count for a majority.
+    /// Adds a node that has started in joining mode. It becomes an observer first, because only a
+    /// node that has caught up may count towards a majority.
     public CompletableFuture<Void> add(Member member, boolean asVoter) {
         if (member.address() != null) {
             addresses.told(member.peerId(), member.address());
@@ -118,31 +118,31 @@ public final class Membership {
         return asVoter ? listening.thenCompose(_ -> promote(member)) : listening;
     }
 
-    /// Notes the address at which a member has restarted, until it registers again. A voter
-    /// announces its address with its vote requests; a listener sends none.
+    /// Records the address at which a member has restarted, until it registers again. A voter
+    /// announces its address in its vote requests, but an observer sends none.
     public void restartedAt(Member member) {
         if (member.address() != null) {
             addresses.heardFrom(member.peerId(), member.address());
         }
     }
 
-    /// Makes a listener a voter.
+    /// Makes an observer a voter.
     public CompletableFuture<Void> promote(Member member) {
         return change(roles -> roles.votes(member) ? roles : roles.withVoter(member));
     }
 
-    /// Makes a voter a listener.
+    /// Makes a voter an observer.
     public CompletableFuture<Void> demote(Member member) {
         return change(roles -> roles.votes(member) ? roles.withListener(member) : roles);
     }
 
-    /// Ends a membership; the node's quorum then fails, see [MetadataQuorum#onFailure].
+    /// Removes a member. The removed node then reports a fatal error, see
+    /// [MetadataQuorum#onFailure].
     public CompletableFuture<Void> remove(Member member) {
         return change(roles -> roles.without(member));
     }
 
-    /// Puts `successor` in the place of `gone`, who need not be alive: as a voter if that one
-    /// voted, else as a listener.
+    /// Replaces a member, which need not be alive, with `successor` in the same role.
     public CompletableFuture<Void> replace(Member gone, Member successor) {
         return add(successor, false)
                 .thenCompose(_ ->
@@ -153,7 +153,8 @@ public final class Membership {
     }
 
     private synchronized CompletableFuture<Void> change(UnaryOperator<Roles> edit) {
-        // Ratis ends a change with its locks held, and waits for other threads when it begins one.
+        // Switch threads: Ratis completes a change while it holds its locks, and waits for other
+        // threads when it starts one.
         var done = last.handle((_, _) -> 0).thenComposeAsync(_ -> attempt(edit, ATTEMPTS), THREADS);
         last = done;
         return done;
@@ -183,7 +184,7 @@ public final class Membership {
                     }
                     return CompletableFuture.failedFuture(
                             new QuorumUnavailableException(
-                                    "the members of the quorum could not be changed: "
+                                    "failed to change the quorum membership: "
                                             + failure.getMessage(),
                                     failure));
                 });
@@ -237,7 +238,7 @@ public final class Membership {
         var leader = lives.node().leader();
         return new io.moldau.quorum.NotLeaderException(
                 leader == null
-                        ? "no node leads the metadata quorum just now"
-                        : "node %s leads the metadata quorum".formatted(PeerIds.nodeId(leader)));
+                        ? "the metadata quorum has no leader"
+                        : "the metadata quorum leader is node %s".formatted(PeerIds.nodeId(leader)));
     }
 }

@@ -24,15 +24,16 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
-/// This node's part of the metadata quorum.
+/// This node's replica of the metadata quorum.
 ///
-/// **Durability.** A command is written to the log of every voter, and a majority has synced it to
-/// disk (`FileChannel.force`), before it is applied and its future completes: it survives the end
-/// of the process and of the power. Commands that wait together share an entry and its sync. Ratis
-/// is left to sync each write; none of its settings that would relax that is used.
+/// **Durability.** A command is applied, and its future completes, only after a majority of the
+/// voters has synced it to disk (`FileChannel.force`). It therefore survives process crashes and
+/// power failures. Concurrent commands share a log entry and its sync. Ratis syncs every write;
+/// none of its settings that relax this is used.
 ///
-/// **Where it runs.** Every node applies every command, so every node answers from its own memory;
-/// the voters among them make the log, and one voter leads. A command may be brought to any node.
+/// **Replication.** Every node applies every command, so every node serves metadata from its own
+/// memory. The voters commit the log, and one of them is the leader. A command may be submitted on
+/// any node.
 public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final QuorumConfig config;
     private final QuorumDirectory directory;
@@ -65,17 +66,17 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
                 });
     }
 
-    /// Opens or creates the node's part of the quorum; returns when this node has applied all that
-    /// was acknowledged before. Several voters must be started beside each other: none of them
-    /// comes so far without a majority. For that it waits as long as it takes.
+    /// Opens or creates this node's replica, and returns when it has applied all previously
+    /// acknowledged commands. This waits indefinitely for a majority, so multiple voters must be
+    /// started concurrently.
     ///
-    /// @throws QuorumStartException the data cannot be used, or the thread was interrupted, with
-    ///   one sentence that says why and what to do
+    /// @throws QuorumStartException if the data cannot be used or the thread was interrupted; the
+    ///     message gives the cause and the remedy
     public static MetadataQuorum start(QuorumConfig config) {
         return QuorumStart.start(config);
     }
 
-    /// Starts Ratis; it takes part from now on.
+    /// Starts Ratis, after which this node participates in the quorum.
     void open() throws IOException {
         var outlets =
                 new StateMachineContext(board, failure, submitter, applied, leadership, lives);
@@ -89,11 +90,11 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return submit(new MetadataCommand.NameCluster(directory.identity().cluster()));
     }
 
-    /// Lets a node that was alone talk to others from now on, so that they can join it. Who opened
-    /// the port closes it, after the quorum.
+    /// Connects a single-node quorum to the inter-node port, so that other nodes can join. The
+    /// caller owns the server and the channels and closes them after the quorum.
     public void openTo(PeerServer server, PeerChannels channels) {
         if (peers != null) {
-            throw new IllegalStateException("the quorum is open to other nodes already");
+            throw new IllegalStateException("the quorum is already open to other nodes");
         }
         peers =
                 new PeerServices(
@@ -120,7 +121,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return open == null ? null : open.to(leader);
     }
 
-    /// Where the peer registered, if the newest registration of its node is by the same directory.
+    /// Returns the peer's registered address, if its node's latest registration has the same
+    /// directory id.
     private @Nullable PeerAddress registered(RaftPeerId peer) {
         var node = image().node(PeerIds.nodeId(peer));
         var address = node == null ? null : node.clusterAddress();
@@ -134,28 +136,27 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return node == null ? -1 : node.nodeEpoch();
     }
 
-    /// Replicates `command` and decides it. Commands that wait at the same time share one log
-    /// entry; those of this node are decided in the order in which they were submitted, each once,
-    /// whichever node leads and however often that changes.
+    /// Replicates and applies `command`. Concurrent commands share one log entry. This node's
+    /// commands are applied once each and in submission order, regardless of leader changes.
     ///
-    /// The future completes on the apply thread: what depends on it must be quick, or go elsewhere.
-    /// When it completes the command is durable, and its effect is visible in [#image()] and
-    /// [#offsets()] of this node. It fails with [QuorumUnavailableException] when nobody has
-    /// decided it for 10 s.
+    /// The future completes on the apply thread, so dependent actions must be short or run on
+    /// another executor. On completion the command is durable and its effect is visible in this
+    /// node's [#image()] and [#offsets()]. The future fails with [QuorumUnavailableException] if
+    /// the command is not applied within 10 s.
     @Override
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
         return BrokerOnlyPlacement.submit(command, image(), submitter::submit);
     }
 
-    /// Completes when [#image()] is at least as new as anything that was acknowledged to anyone,
-    /// anywhere, before this call. Costs one log entry, which many callers share.
+    /// Completes when [#image()] includes everything that any node acknowledged before this call.
+    /// This costs one log entry, which concurrent callers share.
     ///
     /// @return the index up to which this node has applied the log
     public CompletableFuture<Long> readBarrier() {
         return submitter.barrier().thenApply(_ -> appliedIndex());
     }
 
-    /// A [#readBarrier()], but for a node without others: that has decided all there is.
+    /// A [#readBarrier()] that is skipped in a single-node cluster, whose image is always current.
     @Override
     public CompletableFuture<?> barrier() {
         return image().nodes().size() <= 1
@@ -168,7 +169,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return leaderId().isPresent();
     }
 
-    /// The newest image. Never `null`, and never without a cluster id.
+    /// Returns the latest image. It is never `null` and always has a cluster id.
     @Override
     public ClusterImage image() {
         return board.image();
@@ -179,8 +180,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return board.offsets();
     }
 
-    /// Registers a listener, which is told of every image after the one that `begin` is given.
-    /// Nothing is applied on this node while `begin` runs.
+    /// Passes the current image to `begin` and registers `listener` for every later image. No image
+    /// is published on this node while `begin` runs.
     public void follow(Consumer<ClusterImage> begin, ImageListener listener) {
         board.follow(begin, listener);
     }
@@ -199,28 +200,29 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return applied.reached();
     }
 
-    /// Index of the last entry that this node knows to be committed.
+    /// Returns the index of the last entry that this node knows to be committed.
     public long committedIndex() {
         return lives.node().division().getRaftLog().getLastCommittedIndex();
     }
 
-    /// The node that leads, as far as this one knows.
+    /// Returns the leader as this node knows it.
     public OptionalInt leaderId() {
         var leader = lives.node().leader();
         return leader == null ? OptionalInt.empty() : OptionalInt.of(PeerIds.nodeId(leader));
     }
 
-    /// Whether this node leads, and has applied all that was acknowledged under earlier leaders.
+    /// Returns true if this node is the leader and has applied all entries that earlier leaders
+    /// committed.
     public boolean isLeader() {
         return lives.node().leads();
     }
 
-    /// Raft's term.
+    /// Returns the current Raft term.
     public long term() {
         return lives.node().division().getInfo().getCurrentTerm();
     }
 
-    /// Registers who is told when another node leads; told of the present one at once.
+    /// Registers a listener for leader changes. It is also notified of the current leader.
     public void onLeaderChanged(LeaderListener listener) {
         leadership.listen(listener);
     }
@@ -229,17 +231,17 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return membership;
     }
 
-    /// Stands for election at once: for a voter that knows, by a connection that was refused, that
-    /// the process of `gone`, which leads, is no more. It needs a majority of votes as always; but
-    /// where the leader is alive after all it deposes it. Does nothing on a node that does not vote
-    /// or that takes another for the leader by now.
+    /// Starts an election immediately. A voter calls this when a refused connection shows that the
+    /// process of the given leader has terminated. The election needs a majority as usual, but it
+    /// deposes the leader if that is still alive. Does nothing if this node is not a voter or
+    /// already follows another leader.
     public void forceElection(int gone) {
         Election.force(lives.node(), gone);
     }
 
-    /// Asks the other voters how far their logs go. Completes, within [ElectionTurn#ASK_MS], with
-    /// how many milliseconds this node leaves it to them to stand for the place of `gone`; with
-    /// nothing on one that does not vote.
+    /// Fetches the log end offsets of the other voters. Completes within [ElectionTurn#ASK_MS] with
+    /// the milliseconds that this node must wait before it starts an election to replace the failed
+    /// leader, or with an empty value if this node is not a voter.
     public CompletableFuture<OptionalLong> turnAfter(int gone) {
         var open = peers;
         return open == null
@@ -247,15 +249,15 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
                 : ElectionTurn.delayMs(lives.node().division(), gone, open::statusAt);
     }
 
-    /// Before this node stops: another voter leads when the future completes, if this one did and
-    /// another is alive. Takes half a second at most. [#close()] does it too, but later.
+    /// Transfers leadership to another live voter before this node shuts down, if this node is the
+    /// leader. Takes at most half a second. [#close()] does this too, but later in the shutdown.
     public CompletableFuture<Void> handOver() {
         return Election.handOver(lives.node());
     }
 
-    /// Where a member of the quorum, or a registered node, is reached by other nodes.
+    /// Returns the inter-node address of a quorum member or a registered node.
     ///
-    /// @throws NoSuchElementException nobody has said where it is
+    /// @throws NoSuchElementException if the address is unknown
     public PeerAddress addressOf(int nodeId) {
         var node = image().node(nodeId);
         if (node != null && node.clusterAddress() != null) {
@@ -271,7 +273,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return addresses.of(id.orElseThrow());
     }
 
-    /// The quorum as its leader knows it, or as this node does where no leader answers.
+    /// Returns the leader's view of the quorum, or this node's view if no leader responds.
     public CompletableFuture<QuorumStatus> describe() {
         var open = peers;
         var node = lives.node();
@@ -286,34 +288,37 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         }
     }
 
-    /// The quorum as this node knows it: of the others a node that does not lead knows little.
+    /// Returns this node's view of the quorum. Only the leader has complete information about the
+    /// other members.
     public QuorumStatus status() {
         return StatusReport.of(lives.node().division(), System.currentTimeMillis());
     }
 
-    /// How long this node's changes took.
+    /// Returns the commit latency totals of this node's batches.
     public CommitTimes.Reading commitTimes() {
         return submitter.commitTimes().read();
     }
 
-    /// Others ask as soon as the port is open, which may be before this node takes part.
+    /// Other nodes send requests as soon as the port is open, which may be before Ratis has
+    /// started.
     private Optional<QuorumStatus> statusForOthers() {
         return Optional.ofNullable(lives.current()).map(_ -> status());
     }
 
-    /// Why the quorum cannot go on, if it cannot.
+    /// Returns the quorum's fatal error, if there is one.
     Optional<String> failed() {
         return failure.reason();
     }
 
-    /// Registers who is told, in one sentence, that the quorum cannot go on: the process must then
-    /// stop, for nothing can be changed any more. Told at once if it has happened already.
+    /// Registers a listener for the quorum's fatal error, which it receives as a one-sentence
+    /// message. The process must then stop, because the metadata can no longer change. The listener
+    /// is called immediately if the error has already occurred.
     public void onFailure(Consumer<String> fatal) {
         failure.listen(fatal);
     }
 
-    /// Stops without a snapshot; everything acknowledged is already durable. If this node leads, it
-    /// hands the leadership over first.
+    /// Stops without a snapshot; everything acknowledged is already durable. If this node is the
+    /// leader, it transfers leadership first.
     @Override
     public void close() {
         if (lives.current() != null) {
@@ -329,7 +334,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         try (directory) {
             lives.close();
         } catch (IOException failed) {
-            throw new UncheckedIOException("the metadata quorum did not close", failed);
+            throw new UncheckedIOException("failed to close the metadata quorum", failed);
         }
     }
 }

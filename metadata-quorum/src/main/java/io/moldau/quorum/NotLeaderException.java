@@ -1,6 +1,7 @@
 package io.moldau.quorum;
 
-/// Only the node that leads the quorum can do this, and this node does not. Nothing was done.
+/// Thrown if an operation requires the quorum leader and this node is not the leader. The operation
+/// had no effect.
 public final class NotLeaderException extends RuntimeException {
     public NotLeaderException(String message) {
         super(message);

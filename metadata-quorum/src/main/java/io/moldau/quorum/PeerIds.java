@@ -3,8 +3,8 @@ package io.moldau.quorum;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/// A peer's id in the quorum: `<node id>@<directory id>`. A node that lost its disk, and with it
-/// its vote and its log, is another peer.
+/// Formats and parses Raft peer ids: `<node id>@<directory id>`. A node that loses its disk, and
+/// with it its vote and its log, becomes a different peer.
 final class PeerIds {
     private PeerIds() {}
 

@@ -15,8 +15,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/// The quorum's side towards the other nodes. All that knows gRPC hangs here, so that a node alone
-/// need not load it.
+/// The quorum's gRPC services and clients. All use of gRPC starts here, so that a single node does
+/// not load it.
 final class PeerServices {
     private final PeerChannels channels;
     private final Addresses addresses;
@@ -25,8 +25,8 @@ final class PeerServices {
     private @Nullable RemoteLog remote;
     private boolean closed;
 
-    /// @param local the log of this node, which refuses when this node does not lead
-    /// @param status the quorum as this node knows it; empty while it does not take part
+    /// @param local appends to this node's log; it rejects entries if this node is not the leader
+    /// @param status this node's view of the quorum; empty while Ratis is not running
     PeerServices(
             PeerServer server,
             PeerChannels channels,
@@ -52,7 +52,7 @@ final class PeerServices {
         return StatusCalls.ask(channels.to(addresses.of(leader)), clusterId);
     }
 
-    /// The way to the log of the node that leads; the one to an earlier leader is given up.
+    /// Returns an appender that forwards to `leader`, and closes the one for a previous leader.
     synchronized @Nullable Route to(RaftPeerId leader) {
         var open = remote;
         if (open != null && open.isOpenTo(leader)) {
@@ -67,7 +67,7 @@ final class PeerServices {
         try {
             remote = new RemoteLog(leader, channels.to(addresses.of(leader)), clusterId);
         } catch (RuntimeException unreachable) {
-            remote = null; // Nobody knows yet where it is, or this node is about to stop.
+            remote = null; // The leader's address is unknown, or this node is stopping.
         }
         return remote;
     }
@@ -80,8 +80,9 @@ final class PeerServices {
         }
     }
 
-    /// Brings the entries of other nodes into this one's log. Runs on the event loop: an entry goes
-    /// into the log's cache, to its writer and on to the followers, and waits for nothing.
+    /// Appends entries that other nodes forward to this one. It runs on the event loop, which is
+    /// safe because passing an entry to the log cache, the log writer and the followers does not
+    /// block.
     private final class Forwarded extends ForwardGrpc.ForwardImplBase {
         @Override
         public StreamObserver<AppendRequest> append(StreamObserver<AppendReply> replies) {
@@ -93,7 +94,8 @@ final class PeerServices {
 
                 @Override
                 public void onError(Throwable gone) {
-                    // What it brought may still be decided; it will look for that itself.
+                    // The sender's entries may still commit. It learns that when it applies the
+                    // log.
                 }
 
                 @Override
@@ -108,12 +110,12 @@ final class PeerServices {
 
     private void bring(AppendRequest request, StreamObserver<AppendReply> replies) {
         if (!request.getClusterId().equals(clusterId)) {
-            reply(request, -1, "this is cluster " + clusterId, replies);
+            reply(request, -1, "cluster id mismatch: this node belongs to cluster " + clusterId, replies);
             return;
         }
         var entry = UnsafeByteOperations.unsafeWrap(request.getEntry().asReadOnlyByteBuffer());
         if (entry.size() < Batch.HEADER_BYTES) {
-            reply(request, -1, "the entry is cut off", replies);
+            reply(request, -1, "the entry is truncated", replies);
             return;
         }
         var _ =
@@ -143,7 +145,7 @@ final class PeerServices {
             try {
                 replies.onNext(reply);
             } catch (RuntimeException goneMeanwhile) {
-                // The sender has seen the stream end, and asks again.
+                // The sender has seen the stream end and will retry.
                 return;
             }
         }

@@ -19,19 +19,20 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps one follower's log equal to the leader's.
+/// Replicates the leader's log to one follower.
 ///
-/// Its thread brings the two together, one call after the other: where they part, what is missing,
-/// a snapshot if the log does not reach back so far. Once they agree an [AppendPipeline] does the
-/// rest, and the thread only looks whether the follower lives. Nodes of the first release know no
-/// such stream, and are sent one call after the other all the time.
+/// Its thread catches the follower up with one request at a time: it finds the point of divergence
+/// and sends the missing entries, or a snapshot if they have been purged. Once the logs match, an
+/// [AppendPipeline] takes over and the thread only sends heartbeats. Nodes of the first release do
+/// not implement the append stream and always receive one request at a time.
 final class PipelinedAppender extends LogAppenderBase {
-    /// A disk that takes longer is given up, and asked again.
+    /// If an append takes longer, for example on a slow disk, the pipeline ends and the append is
+    /// retried.
     private static final long ANSWER_TIMEOUT_MS = 10_000;
 
     private static final int FAILURES_PER_WARNING = 20;
 
-    /// After a stream ended: the follower may be gone, or not take part just now.
+    /// The backoff after a stream has ended: the follower may be down or not running Ratis.
     private static final long STREAM_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final RaftLink link;
@@ -56,9 +57,9 @@ final class PipelinedAppender extends LogAppenderBase {
         return CallId.getComparator();
     }
 
-    /// Has the follower learn what is committed by now.
+    /// Sends the current commit index on the append stream.
     ///
-    /// @return false where no stream leads there, so that somebody else has to tell it
+    /// @return false if there is no stream, in which case the caller must notify the follower
     boolean tellCommitted() {
         var open = pipeline;
         if (open != null) {
@@ -67,7 +68,7 @@ final class PipelinedAppender extends LogAppenderBase {
         return open != null;
     }
 
-    /// Something was appended.
+    /// Called after entries have been appended to the leader's log.
     @Override
     public void notifyLogAppender() {
         var open = pipeline;
@@ -84,7 +85,7 @@ final class PipelinedAppender extends LogAppenderBase {
         getEventAwaitForSignal().signal();
     }
 
-    /// What is under way need not have come before a heartbeat does.
+    /// Indicates to Ratis that a heartbeat may overtake appends that are in flight.
     @Override
     public boolean hasPendingDataRequests() {
         var open = pipeline;
@@ -125,7 +126,7 @@ final class PipelinedAppender extends LogAppenderBase {
         }
     }
 
-    /// The follower has acknowledged all up to where the next append begins.
+    /// Returns true if the follower has acknowledged everything before its next index.
     private boolean agrees() {
         var follower = getFollower();
         return follower.getMatchIndex() >= RaftLog.LEAST_VALID_LOG_INDEX
@@ -158,7 +159,7 @@ final class PipelinedAppender extends LogAppenderBase {
 
     private void watch(AppendPipeline open) throws InterruptedException, IOException {
         if (open.isStuckFor(ANSWER_TIMEOUT_MS)) {
-            LOG.warn("{}: no answer for {} ms", this, ANSWER_TIMEOUT_MS);
+            LOG.warn("{}: no append response for {} ms", this, ANSWER_TIMEOUT_MS);
             open.end();
             return;
         }
@@ -177,7 +178,7 @@ final class PipelinedAppender extends LogAppenderBase {
         return reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
     }
 
-    /// Sends what comes next, or a heartbeat.
+    /// Sends the next entries, or a heartbeat.
     private void appendOnce() throws InterruptedException, IOException {
         var request = newAppendEntriesRequest(CallId.getAndIncrement(), false);
         if (request == null) {
@@ -195,7 +196,7 @@ final class PipelinedAppender extends LogAppenderBase {
         }
     }
 
-    /// @return nothing when the follower cannot be reached
+    /// @return `null` if the follower is unreachable
     private @Nullable AppendEntriesReplyProto send(AppendEntriesRequestProto request)
             throws InterruptedException, IOException {
         var follower = getFollower();
@@ -222,9 +223,9 @@ final class PipelinedAppender extends LogAppenderBase {
 
     private void onUnreachable(IOException reason) throws InterruptedException {
         if (failures++ % FAILURES_PER_WARNING == 0) {
-            LOG.warn("{}: the follower is not reached: {}", this, reason.getMessage());
+            LOG.warn("{}: follower is unreachable: {}", this, reason.getMessage());
         }
-        streams = true; // Whoever comes back there may be of another version.
+        streams = true; // The follower may restart with another version.
         getServer().properties().rpcSleepTime().sleep();
     }
 
@@ -243,12 +244,12 @@ final class PipelinedAppender extends LogAppenderBase {
                                     getNextIndexForInconsistency(first, reply.getNextIndex()));
                 }
             }
-            case UNRECOGNIZED -> LOG.warn("{}: an answer that this version does not know", this);
+            case UNRECOGNIZED -> LOG.warn("{}: unrecognized append result", this);
         }
     }
 
     private void install(SnapshotInfo snapshot) throws InterruptedException, IOException {
-        LOG.info("{}: sends a snapshot up to {}", this, snapshot.getTermIndex());
+        LOG.info("{}: sending snapshot up to {}", this, snapshot.getTermIndex());
         InstallSnapshotReplyProto reply = null;
         try {
             for (var part : newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {

@@ -8,8 +8,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps other users of the machine out of a directory that holds credentials. Whoever cannot enter
-/// it reads no file in it, not even one that was written before.
+/// Restricts a directory that holds credentials to its owner. This also protects the files that are
+/// already in it.
 final class PrivateFolder {
     private static final Logger LOGGER = LoggerFactory.getLogger(PrivateFolder.class);
 
@@ -26,7 +26,7 @@ final class PrivateFolder {
             LOGGER.atWarn()
                     .addKeyValue("directory", directory)
                     .addKeyValue("reason", refused.getMessage())
-                    .log("others on this machine may read the users' credentials here: chmod 700");
+                    .log("cannot restrict the directory's permissions, so other local users may read credentials: run chmod 700");
         }
     }
 }

@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where the newest image hangs for all to read, and with it the offsets.
+/// Publishes the latest image and the committed offsets to all readers.
 ///
-/// Two threads pin to it: the apply thread, and whichever of Ratis's learns of a new leader. They
-/// take turns; readers wait for neither. What hangs there is never replaced by something older: a
-/// node that starts its part of the quorum over applies again what it had applied before.
+/// Two threads write: the apply thread, and the Ratis thread that learns of a new leader. Writers
+/// are serialized; readers never block. The published state never goes backwards, although a node
+/// that restarts Ratis applies earlier entries again.
 final class PublishedState {
     private static final Logger LOGGER = LoggerFactory.getLogger(PublishedState.class);
 
@@ -35,8 +35,8 @@ final class PublishedState {
         listeners.add(listener);
     }
 
-    /// Shows the image to `begin`, and whatever comes after it to `listener`: nothing is missed in
-    /// between, since nothing is pinned before `begin` returns.
+    /// Passes the current image to `begin` and every later image to `listener`. No image is missed,
+    /// because none is published until `begin` returns.
     synchronized void follow(Consumer<ClusterImage> begin, ImageListener listener) {
         begin.accept(image);
         listeners.add(listener);
@@ -62,13 +62,13 @@ final class PublishedState {
         }
     }
 
-    /// A node that stops ends its threads before its part of the quorum, which goes on applying:
-    /// whoever cannot follow any more must not stop that.
+    /// During shutdown a listener's executor stops before the quorum does. Its rejection must not
+    /// fail the apply thread.
     private static void tell(ImageListener listener, ClusterImage before, ClusterImage next) {
         try {
             listener.published(before, next);
         } catch (RejectedExecutionException ended) {
-            LOGGER.atDebug().setCause(ended).log("a listener has ended");
+            LOGGER.atDebug().setCause(ended).log("image listener has shut down");
         }
     }
 }

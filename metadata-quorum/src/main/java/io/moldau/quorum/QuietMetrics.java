@@ -13,12 +13,13 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
-/// Ratis's own metrics, left out: dozens of histograms for every log entry cost more than the
-/// entry, and what matters of the quorum is in [QuorumStatus]. Found by Ratis as a service.
+/// Disables Ratis's own metrics. Updating dozens of histograms per log entry costs more than the
+/// entry itself, and [QuorumStatus] has the relevant values. Ratis loads this class with
+/// `ServiceLoader`.
 public final class QuietMetrics extends MetricRegistries {
     @Override
     public void clear() {
-        // Nothing is kept.
+        // There are no registries.
     }
 
     @Override
@@ -85,7 +86,7 @@ public final class QuietMetrics extends MetricRegistries {
 
         @Override
         public <T> void gauge(String name, Supplier<Supplier<T>> gaugeSupplier) {
-            // Nobody would read it.
+            // Gauges are never read.
         }
     }
 

@@ -7,16 +7,16 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a node's part of the quorum lives, what it belongs to, and how it is sized.
+/// The configuration of a node's quorum replica.
 ///
-/// @param dir the quorum's own directory; created when missing
-/// @param group what the node is to belong to. It counts at the first start; later ones only check
-///   that the cluster is the same, for by then the quorum itself knows its members
-/// @param server this node's port for the others; `null` for a node alone, which may open it later,
-///   see [MetadataQuorum#openTo]
-/// @param channels the way to the others; `null` exactly when `server` is
-/// @param address where the others reach `server`; `null` where they know it already
-/// @param snapshotThreshold entries between two snapshots
+/// @param dir the quorum's directory; created if it is missing
+/// @param group the initial membership. It applies at the first start; later starts only check the
+///     cluster id, because the quorum then stores its own membership
+/// @param server this node's inter-node port; `null` for a single node, which may open it later,
+///     see [MetadataQuorum#openTo]
+/// @param channels the connections to other nodes; `null` exactly when `server` is
+/// @param address the advertised address of `server`; `null` if the other nodes already know it
+/// @param snapshotThreshold the number of entries between two snapshots
 public record QuorumConfig(
         Path dir,
         int nodeId,
@@ -27,27 +27,28 @@ public record QuorumConfig(
         int snapshotThreshold) {
     private static final int SNAPSHOT_THRESHOLD = 20_000;
 
-    /// What a node is to belong to when it starts for the first time.
+    /// The quorum that a node creates or joins at its first start.
     public sealed interface Group {
-        /// The cluster that the directory must belong to, or `null` to take what is there.
+        /// The cluster that the directory must belong to, or `null` to accept the stored cluster
+        /// id.
         @Nullable String clusterId();
 
-        /// A quorum of one.
+        /// A single-node quorum.
         ///
-        /// @param clusterId `null` to draw one
+        /// @param clusterId `null` to generate one
         record Lone(@Nullable String clusterId) implements Group {}
 
-        /// A quorum that begins with these voters, this node among them; each of them is told the
-        /// same.
+        /// A new quorum with these initial voters, including this node. All of them must be given
+        /// the same list.
         record Founding(String clusterId, List<Member> voters) implements Group {
             public Founding {
                 voters = List.copyOf(voters);
             }
         }
 
-        /// A quorum that is there already. The node listens at first, see [Membership#add].
+        /// An existing quorum, which the node joins as an observer, see [Membership#add].
         ///
-        /// @param members its voters
+        /// @param members the quorum's voters
         record Joining(String clusterId, List<Member> members) implements Group {
             public Joining {
                 members = List.copyOf(members);
@@ -55,7 +56,7 @@ public record QuorumConfig(
         }
     }
 
-    /// A quorum of one that takes or draws its cluster id.
+    /// A single-node quorum that uses the stored cluster id or generates one.
     public static QuorumConfig of(Path dir, int nodeId) {
         return new QuorumConfig(
                 dir, nodeId, new Group.Lone(null), null, null, null, SNAPSHOT_THRESHOLD);
@@ -70,13 +71,14 @@ public record QuorumConfig(
                 dir, nodeId, belongsTo, server, channels, address, snapshotThreshold);
     }
 
-    /// With a port for other nodes. Who opened it closes it, after the quorum.
+    /// Adds the inter-node port. The caller owns the server and the channels and closes them after
+    /// the quorum.
     public QuorumConfig withPeers(PeerServer opened, PeerChannels ways) {
         return new QuorumConfig(dir, nodeId, group, opened, ways, address, snapshotThreshold);
     }
 
-    /// With the address under which the others reach the port: a node that comes back elsewhere is
-    /// found there.
+    /// Adds the advertised address, so that other nodes find this one after it restarts at a new
+    /// address.
     public QuorumConfig withAddress(PeerAddress own) {
         return new QuorumConfig(dir, nodeId, group, server, channels, own, snapshotThreshold);
     }

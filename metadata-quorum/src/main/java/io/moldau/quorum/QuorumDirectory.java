@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's part of the quorum on disk, locked against other processes and made fit for Ratis to
-/// open, whatever moment the last process died at:
+/// The quorum's directory on disk. Opening it locks it against other processes and repairs it, so
+/// that Ratis can start regardless of when the previous process crashed.
 ///
 /// ```
-/// quorum.properties           whose data this is (Identity)
+/// quorum.properties           cluster, node and directory id
 /// lock
 /// <group id>/current/         Ratis: raft-meta (term, vote), raft-meta.conf (voters), log segments
 /// <group id>/sm/              snapshots and their MD5
@@ -39,7 +39,8 @@ final class QuorumDirectory implements AutoCloseable {
     private static final Pattern CLOSED_SEGMENT = Pattern.compile("log_(\\d+)-(\\d+)");
     static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
 
-    /// Elections without an entry in between; each takes at least a second.
+    /// An upper bound on consecutive terms without a log entry. Each election takes at least a
+    /// second.
     private static final long TERMS_AHEAD = 1000;
 
     private final Path group;
@@ -56,7 +57,8 @@ final class QuorumDirectory implements AutoCloseable {
         this.storageSync = new RaftStorageSync(current());
     }
 
-    /// @throws QuorumStartException in use, another cluster's, or damaged
+    /// @throws QuorumStartException if the directory is in use, belongs to another cluster or is
+    ///     corrupt
     static QuorumDirectory open(QuorumConfig config) throws IOException {
         DurableFiles.createDirectories(config.dir());
         var lockFile =
@@ -68,8 +70,7 @@ final class QuorumDirectory implements AutoCloseable {
         if (lock == null) {
             lockFile.close();
             throw new QuorumStartException(
-                    ("The directory %s is in use by another process: stop that one, or give this"
-                                    + " one a directory of its own.")
+                    ("The directory %s is in use by another process: stop that process, or configure another directory for this node.")
                             .formatted(config.dir()));
         }
         try {
@@ -88,7 +89,7 @@ final class QuorumDirectory implements AutoCloseable {
         try {
             return file.tryLock();
         } catch (OverlappingFileLockException heldByThisProcess) {
-            LOGGER.atDebug().setCause(heldByThisProcess).log("quorum directory locked already");
+            LOGGER.atDebug().setCause(heldByThisProcess).log("quorum directory is already locked");
             return null;
         }
     }
@@ -97,8 +98,8 @@ final class QuorumDirectory implements AutoCloseable {
         return identity;
     }
 
-    /// The members as this node knew them last. Ratis itself reads them from the same file, and
-    /// takes what it is given here only where that is missing or damaged.
+    /// Returns the last known members. Ratis reads them from the same file, and uses this result
+    /// only if the file is missing or corrupt.
     List<RaftPeer> members() throws IOException {
         var file = current().resolve("raft-meta.conf");
         if (Files.exists(file)) {
@@ -113,14 +114,14 @@ final class QuorumDirectory implements AutoCloseable {
                 LOGGER.atWarn()
                         .setCause(damaged)
                         .addKeyValue("file", file)
-                        .log("the quorum's note of its members is damaged");
+                        .log("stored quorum membership is corrupt");
             }
         }
         return identity.peers();
     }
 
-    /// Notes who belongs to the quorum by now: should Ratis's own note be lost, this node must not
-    /// take itself for alone.
+    /// Persists the current members, so that this node does not start as a single-node quorum if
+    /// Ratis's own copy is lost.
     void remember(List<Member> voters, List<Member> listeners) throws IOException {
         boolean alone = voters.size() == 1 && listeners.isEmpty() && identity.voters().isEmpty();
         var known = identity.withMembers(voters, listeners);
@@ -177,9 +178,10 @@ final class QuorumDirectory implements AutoCloseable {
         }
     }
 
-    /// Ratis replaces `raft-meta` atomically, but a file system that loses power may leave it
-    /// empty. In which terms this node has voted is then unknown, and a second vote in one of them
-    /// could elect two leaders: it goes on in a term so far ahead that it cannot have voted there.
+    /// Ratis replaces `raft-meta` atomically, but a power failure may leave the file empty. The
+    /// terms in which this node has voted are then unknown, and a second vote in one of them could
+    /// elect two leaders. The node therefore resumes in a term so far ahead that it cannot have
+    /// voted in it.
     private void mendVote() throws IOException {
         var file = current().resolve("raft-meta");
         if (!Files.exists(current())) {
@@ -192,7 +194,7 @@ final class QuorumDirectory implements AutoCloseable {
         LOGGER.atWarn()
                 .addKeyValue("file", file)
                 .addKeyValue("term", term)
-                .log("the quorum's vote was lost; this node votes again from a later term on");
+                .log("stored term and vote were lost; resuming in a later term");
         var self = PeerIds.of(identity.nodeId(), identity.directoryId());
         DurableFiles.write(file, "term=%s%nvotedFor=%s%n".formatted(term, self));
     }
@@ -215,8 +217,8 @@ final class QuorumDirectory implements AutoCloseable {
         return term;
     }
 
-    /// Loads the newest snapshot that is whole into a new state. Newer ones that are not are set
-    /// aside, as long as the log still holds what they covered.
+    /// Loads the latest valid snapshot into a new state. Newer corrupt snapshots are renamed to
+    /// `.corrupt`. Startup fails unless the log still holds the entries after the loaded snapshot.
     Restored restore() throws IOException {
         var files = snapshotFiles();
         files.sort(Comparator.comparingLong(SnapshotFile::index).reversed());
@@ -229,7 +231,7 @@ final class QuorumDirectory implements AutoCloseable {
                 LOGGER.atWarn()
                         .addKeyValue("file", snapshot.file())
                         .addKeyValue("reason", damaged.getMessage())
-                        .log("set a damaged metadata snapshot aside");
+                        .log("renamed a corrupt metadata snapshot to .corrupt");
                 var aside = snapshot.file() + ".corrupt";
                 DurableFiles.rename(snapshot.file(), Path.of(aside));
             }
@@ -242,14 +244,12 @@ final class QuorumDirectory implements AutoCloseable {
         var first = segments().stream().mapToLong(Segment::start).min();
         if (first.isPresent() && first.getAsLong() > snapshotIndex + 1) {
             throw new QuorumStartException(
-                    ("The metadata in %s has a gap: the last whole snapshot ends at %s and the log"
-                                    + " begins at %s; restore the directory from a backup or from"
-                                    + " another node.")
+                    ("The metadata in %s has a gap: the last valid snapshot ends at %s and the log starts at %s. Restore the directory from a backup or from another node.")
                             .formatted(group, snapshotIndex, first.getAsLong()));
         }
     }
 
-    /// @param snapshot what `content` was loaded from; `null` when there was none
+    /// @param snapshot the file that `content` was loaded from; `null` if there was none
     record Restored(SnapshotContent content, @Nullable SnapshotFile snapshot) {}
 
     record SnapshotFile(Path file, long term, long index) {}

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ratis's lives in this process. Mostly there is one; but Ratis does not come to terms with a
-/// voter that becomes a listener, and ends itself at the next change of leaders. Such a node starts
-/// it over, and nobody outside notices.
+/// Manages the Ratis server of this process. Ratis does not handle the demotion of a voter to an
+/// observer: it shuts itself down at the next leader change. A demoted node therefore restarts
+/// Ratis, which is transparent to the rest of the node.
 final class QuorumRuntime implements StateMachineContext.Standing {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumRuntime.class);
 
-    /// Ratis says why it has ended only when all of it has.
+    /// Ratis reports the reason for a shutdown only after the shutdown has completed.
     private static final long REASON_MS = 2_500;
 
     private final QuorumConfig config;
@@ -52,12 +52,12 @@ final class QuorumRuntime implements StateMachineContext.Standing {
         membershipChanged();
     }
 
-    /// `null` before the start and while it is started over.
+    /// Returns `null` before the start and during a restart.
     @Nullable RaftNode current() {
         return restarting ? null : current;
     }
 
-    /// The last one there was.
+    /// Returns the most recently started server, even during a restart.
     RaftNode node() {
         return Objects.requireNonNull(current, "the quorum has not started");
     }
@@ -69,7 +69,7 @@ final class QuorumRuntime implements StateMachineContext.Standing {
 
     private static CompletableFuture<Long> refuse(Message entry) {
         return CompletableFuture.failedFuture(
-                new QuorumUnavailableException("this node's quorum is starting over"));
+                new QuorumUnavailableException("the metadata quorum is restarting on this node"));
     }
 
     @Override
@@ -77,7 +77,7 @@ final class QuorumRuntime implements StateMachineContext.Standing {
         link.tellCommitted();
     }
 
-    /// Told by Ratis while it holds its locks, thus looked at by another thread.
+    /// Ratis calls this while it holds its locks, so the check runs on another thread.
     @Override
     public void membershipChanged() {
         if (checking.compareAndSet(false, true)) {
@@ -98,7 +98,7 @@ final class QuorumRuntime implements StateMachineContext.Standing {
         var membership = node.division().getRaftConf();
         addresses.membership(membership);
         if (!membership.getPreviousPeers().isEmpty()) {
-            return; // On its way from one membership to the next.
+            return; // A joint configuration: the change is still in progress.
         }
         try {
             directory.remember(
@@ -107,11 +107,11 @@ final class QuorumRuntime implements StateMachineContext.Standing {
                             .map(Member::of)
                             .toList());
         } catch (IOException failed) {
-            LOGGER.atWarn().setCause(failed).log("could not note the members of the quorum");
+            LOGGER.atWarn().setCause(failed).log("failed to persist the quorum membership");
         }
         boolean listens = membership.getPeer(node.id(), RaftPeerRole.LISTENER) != null;
-        // A leader that went before the others have its last entry would leave them between two
-        // memberships. Told again when it is committed.
+        // A leader that restarted before its demotion is committed would leave the others in the
+        // joint configuration. This check runs again after the commit.
         boolean committed =
                 membership.getLogEntryIndex()
                         <= node.division().getRaftLog().getLastCommittedIndex();
@@ -121,7 +121,7 @@ final class QuorumRuntime implements StateMachineContext.Standing {
     }
 
     private void startOver(RaftNode node) {
-        LOGGER.atInfo().log("this node votes no more; its quorum starts over as a listener");
+        LOGGER.atInfo().log("this node is no longer a voter; restarting the quorum as an observer");
         restarting = true;
         try {
             node.close();
@@ -130,7 +130,7 @@ final class QuorumRuntime implements StateMachineContext.Standing {
                             config, directory, link, Objects.requireNonNull(outlets, "outlets"));
         } catch (IOException | RuntimeException failed) {
             failure.report(
-                    "The metadata quorum could not start over as a listener (%s): start the node again."
+                    "The metadata quorum failed to restart as an observer (%s): restart the node."
                             .formatted(failed.getMessage()));
         } finally {
             restarting = false;
@@ -162,7 +162,7 @@ final class QuorumRuntime implements StateMachineContext.Standing {
         } else if (wasDismissed || membership.getPeer(node.id(), RaftPeerRole.FOLLOWER) == null) {
             failure.report("This node was removed from the cluster's metadata quorum.");
         } else {
-            failure.report("The metadata quorum has closed itself: start the node again.");
+            failure.report("The metadata quorum shut down unexpectedly: restart the node.");
         }
     }
 

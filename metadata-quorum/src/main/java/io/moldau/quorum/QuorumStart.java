@@ -9,7 +9,7 @@ import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// From a directory to a quorum that has caught up.
+/// Opens the quorum directory, starts Ratis and waits until this node has caught up.
 final class QuorumStart {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumStart.class);
 
@@ -37,8 +37,8 @@ final class QuorumStart {
         }
     }
 
-    /// A fifth of a cold start is the JVM's management beans, which Ratis registers with, and the
-    /// message classes: they are set up beside the rest.
+    /// Initializes the JVM's management beans, which Ratis registers with, and the message classes
+    /// in the background. They account for a fifth of a cold start.
     private static void warmUp() {
         Thread.ofPlatform()
                 .name("quorum-warm-up")
@@ -49,21 +49,21 @@ final class QuorumStart {
                 });
     }
 
-    /// Ratis would end the process itself, and takes over what becomes of uncaught exceptions in
-    /// all of it. Both are for the process to judge.
+    /// Prevents Ratis from calling `System.exit` and from replacing the default uncaught exception
+    /// handler. The application decides both.
     private static void keepTheProcessOurs() {
         var handler = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
         Thread.setDefaultUncaughtExceptionHandler(handler);
     }
 
-    /// The first command: when it is decided, so is all that was in the log before.
+    /// Submits a first command. Once it has been applied, so have all earlier log entries.
     private static void catchUp(MetadataQuorum quorum, QuorumConfig config) {
         while (true) {
             try {
                 if (quorum.firstCommand().get() instanceof Outcome.Refused refused) {
                     throw new QuorumStartException(
-                            "The metadata in %s belongs elsewhere: %s"
+                            "The metadata in %s belongs to another cluster: %s"
                                     .formatted(config.dir(), refused.message()));
                 }
                 return;
@@ -78,7 +78,7 @@ final class QuorumStart {
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
                 throw new QuorumStartException(
-                        "The start of the metadata quorum was cut short.", stopped);
+                        "The startup of the metadata quorum was interrupted.", stopped);
             }
         }
     }

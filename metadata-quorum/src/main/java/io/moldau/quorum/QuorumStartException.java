@@ -1,7 +1,7 @@
 package io.moldau.quorum;
 
-/// The quorum cannot start on this data. The message is one sentence for the operator: what is
-/// wrong, and what to do.
+/// Thrown if the quorum cannot start on its data. The message gives the operator the cause and the
+/// remedy.
 public final class QuorumStartException extends RuntimeException {
     public QuorumStartException(String message) {
         super(message);

@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The shell around [MetadataState]: log entries go in, images come out.
+/// Adapts [MetadataState] to Ratis: applies committed log entries and publishes the resulting
+/// images.
 ///
 /// [#applyTransaction], [#takeSnapshot], [#notifyTermIndexUpdated] and [#reinitialize] run on
-/// Ratis's one apply thread.
+/// Ratis's single apply thread.
 final class QuorumStateMachine extends BaseStateMachine {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumStateMachine.class);
     private static final long SNAPSHOT_TIMEOUT_MS = 10_000;
@@ -69,7 +70,7 @@ final class QuorumStateMachine extends BaseStateMachine {
         this.outlets = outlets;
     }
 
-    /// Completes once this node leads for the first time and may take commands.
+    /// Completes when this node first becomes the leader and is ready to accept commands.
     CompletableFuture<Void> leaderReady() {
         return leaderReady;
     }
@@ -121,7 +122,7 @@ final class QuorumStateMachine extends BaseStateMachine {
             outlets.failure().report(String.valueOf(tooOld.getMessage()));
             throw tooOld;
         } catch (RuntimeException | Error broken) {
-            // Going on would leave this node with another state than the others.
+            // Continuing would make this node's state diverge from the other nodes.
             outlets.failure()
                     .report(
                             "The metadata log entry at index %s cannot be applied: %s."
@@ -135,7 +136,7 @@ final class QuorumStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /// Outcomes are told only after all of the entry is visible.
+    /// Completes the submissions' futures only after the whole entry has been published.
     private void apply(ByteString content, LogEntryProto entry) {
         var parts = Batch.parts(content);
         var taken = new BitSet(parts.size());
@@ -178,7 +179,7 @@ final class QuorumStateMachine extends BaseStateMachine {
                 before.getIndex());
         check(
                 entry.getTerm() >= before.getTerm(),
-                "term fell from %s to %s at log entry %s",
+                "term decreased from %s to %s at log entry %s",
                 before.getTerm(),
                 entry.getTerm(),
                 entry.getIndex());
@@ -195,7 +196,8 @@ final class QuorumStateMachine extends BaseStateMachine {
         outlets.standing().committed();
     }
 
-    /// Ratis counts entries, whatever they hold and however small the state is.
+    /// Requests a snapshot based on log bytes. Ratis's own trigger counts entries, regardless of
+    /// their size and of the size of the state.
     private void askForSnapshot() {
         bytesSinceSnapshot = 0;
         var server = getServer().join();
@@ -210,7 +212,7 @@ final class QuorumStateMachine extends BaseStateMachine {
         var _ =
                 server.snapshotManagementAsync(request)
                         .exceptionally(refused -> {
-                            LOGGER.atWarn().setCause(refused).log("no snapshot was taken");
+                            LOGGER.atWarn().setCause(refused).log("failed to take a metadata snapshot");
                             return null;
                         });
     }
@@ -229,20 +231,20 @@ final class QuorumStateMachine extends BaseStateMachine {
         return reached.getIndex();
     }
 
-    /// A snapshot is about to come from the leader.
+    /// Called before a snapshot from the leader is installed.
     @Override
     public void pause() {
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
-    /// The leader's log does not reach back to where this node stopped: it goes on from the
-    /// snapshot that the leader has sent.
+    /// Loads the snapshot that the leader sent because it has purged the entries that this node
+    /// needs.
     @Override
     public void reinitialize() throws IOException {
         var latest = storage.loadLatestSnapshot();
         if (latest == null) {
-            throw new IOException("the snapshot that the leader sent is not there");
+            throw new IOException("the snapshot received from the leader is missing");
         }
         var content = SnapshotFiles.settle(latest.getFile().getPath());
         storageSync.sync();
@@ -252,7 +254,7 @@ final class QuorumStateMachine extends BaseStateMachine {
         setLastAppliedTermIndex(reached);
         LOGGER.atInfo()
                 .addKeyValue("index", reached.getIndex())
-                .log("took over a metadata snapshot from the leader");
+                .log("installed a metadata snapshot from the leader");
         state.reached(reached.getIndex());
         outlets.board().publish(state);
         outlets.applied().reached(reached.getIndex());
@@ -284,7 +286,7 @@ final class QuorumStateMachine extends BaseStateMachine {
         try {
             return getServer().join().getDivision(getGroupId()).getInfo().getCurrentTerm();
         } catch (IOException gone) {
-            throw new UncheckedIOException("the quorum's division is gone", gone);
+            throw new UncheckedIOException("the Raft division is not available", gone);
         }
     }
 
@@ -298,7 +300,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         outlets.failure()
                 .report(
-                        "The metadata log cannot be written (%s): see to the disk, then start again."
+                        "The metadata log cannot be written (%s): repair the disk, then restart the node."
                                 .formatted(cause.getMessage()));
     }
 

@@ -3,11 +3,11 @@ package io.moldau.quorum;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/// The quorum as DescribeQuorum tells it.
+/// The state of the quorum as DescribeQuorum reports it.
 ///
-/// @param leaderId node id, or -1
-/// @param leaderEpoch Raft's term
-/// @param highWatermark index of the last committed entry
+/// @param leaderId the leader's node id, or -1
+/// @param leaderEpoch the Raft term
+/// @param highWatermark the index of the last committed entry
 public record QuorumStatus(
         int leaderId,
         long leaderEpoch,
@@ -15,9 +15,10 @@ public record QuorumStatus(
         List<Replica> voters,
         List<Replica> observers) {
 
-    /// @param logEndOffset index after the last entry that the replica holds
-    /// @param lastFetchTimestampMs when the leader last heard from it; for the leader, now
-    /// @param lastCaughtUpTimestampMs when it last held all that the leader had
+    /// @param logEndOffset the index after the replica's last entry
+    /// @param lastFetchTimestampMs when the replica last responded to the leader; for the leader,
+    ///     the current time
+    /// @param lastCaughtUpTimestampMs when the replica was last caught up with the leader
     public record Replica(
             int id,
             Uuid directoryId,

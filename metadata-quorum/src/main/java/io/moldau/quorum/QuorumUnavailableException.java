@@ -1,8 +1,8 @@
 package io.moldau.quorum;
 
-/// The command was not decided here and now: the node does not lead the quorum, or the quorum is
-/// closed or has failed. It may still be decided later, so only what may be done twice should be
-/// tried again.
+/// Thrown if the outcome of a command is unknown: it timed out, the node is not the leader, or the
+/// quorum is closed or has failed. The command may still commit later, so only idempotent commands
+/// should be retried.
 public final class QuorumUnavailableException extends RuntimeException {
     public QuorumUnavailableException(String message) {
         super(message);

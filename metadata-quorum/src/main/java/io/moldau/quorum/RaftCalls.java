@@ -47,8 +47,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
-/// Ratis's calls as gRPC calls between nodes. Each is a call of its own, so that a vote or a
-/// heartbeat overtakes a large append on the same connection.
+/// Implements Ratis's RPCs as gRPC calls between nodes. Each RPC is a separate call, so that a vote
+/// request or a heartbeat can overtake a large append on the same connection.
 final class RaftCalls implements RaftLink.Calls {
     private static final Metadata.Key<String> SENDER =
             Metadata.Key.of("moldau-address", Metadata.ASCII_STRING_MARSHALLER);
@@ -60,7 +60,7 @@ final class RaftCalls implements RaftLink.Calls {
     private static final long APPEND_TIMEOUT_MS = 10_000;
     private static final long SNAPSHOT_TIMEOUT_MS = 30_000;
 
-    /// An append that takes longer is accompanied by heartbeats.
+    /// The interval of the heartbeats that are sent while an append is in flight.
     private static final long HEARTBEAT_INTERVAL_MS = 250;
 
     private static final MethodDescriptor<RequestVoteRequestProto, RequestVoteReplyProto> VOTE =
@@ -101,8 +101,9 @@ final class RaftCalls implements RaftLink.Calls {
     private final RaftLink link;
     private final ClientInterceptor signature;
 
-    /// @param own where this node is reached; said with every call, so that one that comes back
-    ///   elsewhere is found when it asks for votes: it cannot register before the leader reaches it
+    /// @param own this node's advertised address. It is sent with every call, so that the others
+    ///     learn the new address of a restarted node from its vote requests: the node cannot
+    ///     register until the leader reaches it
     RaftCalls(
             PeerChannels channels, Addresses addresses, RaftLink link, @Nullable PeerAddress own) {
         this.channels = channels;
@@ -140,8 +141,8 @@ final class RaftCalls implements RaftLink.Calls {
         return await(start(SNAPSHOT, request, request.getServerRequest(), SNAPSHOT_TIMEOUT_MS));
     }
 
-    /// A slow disk at the other end must not look like a dead node: while it writes, heartbeats
-    /// keep both sides from giving the other up.
+    /// Sends heartbeats while the append is in flight, so that a slow disk on the follower does not
+    /// make either side time out.
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
             throws IOException {
@@ -187,7 +188,7 @@ final class RaftCalls implements RaftLink.Calls {
         try {
             var _ = append(news, HEARTBEAT_TIMEOUT_MS);
         } catch (IOException unreachable) {
-            // The next heartbeat tells it, or whoever leads then.
+            // The next heartbeat, or the next leader, sends the commit index.
             return;
         }
     }
@@ -272,7 +273,7 @@ final class RaftCalls implements RaftLink.Calls {
 
     private static IOException unwrapped(ExecutionException failed) {
         var cause = failed.getCause();
-        // Without its stack: a peer that is down is told of again and again.
+        // Omit the stack trace: calls to a peer that is down fail repeatedly.
         return cause instanceof StatusRuntimeException refused
                 ? new IOException(refused.getStatus().toString())
                 : new IOException(cause);
@@ -280,12 +281,12 @@ final class RaftCalls implements RaftLink.Calls {
 
     private static InterruptedIOException interrupted(InterruptedException stopped) {
         Thread.currentThread().interrupt();
-        var wrapped = new InterruptedIOException("the call was given up");
+        var wrapped = new InterruptedIOException("the call was interrupted");
         wrapped.initCause(stopped);
         return wrapped;
     }
 
-    /// What this node answers to the others.
+    /// Returns the service that handles the other nodes' unary calls.
     ServerServiceDefinition service() {
         return ServerInterceptors.intercept(methods(), new SenderReader());
     }
@@ -299,9 +300,9 @@ final class RaftCalls implements RaftLink.Calls {
         }
     }
 
-    /// Appends on a stream run on the event loop. The leader opens it only when this node follows
-    /// it already; then an append goes into the log's cache and to its writer, and waits for
-    /// nothing.
+    /// Returns the append stream service, which runs on the event loop. The leader opens a stream
+    /// only after this node has caught up, so an append only goes to the log cache and the log
+    /// writer and does not block.
     ServerServiceDefinition streams() {
         var service =
                 ServerServiceDefinition.builder(STREAMS)
@@ -340,13 +341,13 @@ final class RaftCalls implements RaftLink.Calls {
             try {
                 if (reply == null) {
                     ended = true;
-                    refuse(replies, failure == null ? new IOException("no answer") : failure);
+                    refuse(replies, failure == null ? new IOException("no response") : failure);
                 } else if (append.getEntriesCount() > 0
                         || reply.getResult() != AppendResult.SUCCESS) {
                     replies.onNext(reply);
                 }
             } catch (RuntimeException goneMeanwhile) {
-                ended = true; // The leader sees the stream end, and asks how far this log goes.
+                ended = true; // The leader sees the stream end and probes this node's log again.
             }
         }
 
@@ -414,7 +415,7 @@ final class RaftCalls implements RaftLink.Calls {
         reply.onCompleted();
     }
 
-    /// No thread waits for the disk meanwhile.
+    /// Handles the append asynchronously, so that no thread blocks on the disk.
     private void answerAppend(
             AppendEntriesRequestProto request, StreamObserver<AppendEntriesReplyProto> reply) {
         try {
@@ -441,7 +442,7 @@ final class RaftCalls implements RaftLink.Calls {
                         .asRuntimeException());
     }
 
-    /// The server that the call is for, and its sender's address noted.
+    /// Records the sender's address and returns the server that the call is addressed to.
     private RaftServer meant(RaftRpcRequestProto header) throws IOException {
         var server = link.server();
         checkMeant(server.getId(), header.getReplyId());
@@ -453,10 +454,11 @@ final class RaftCalls implements RaftLink.Calls {
         return server;
     }
 
-    /// An address may have gone to another peer: a node with a new disk, or another node.
+    /// Rejects a call for another peer. An address may have been reused by another node, or by the
+    /// same node with a new disk.
     private static void checkMeant(RaftPeerId self, ByteString meant) throws IOException {
         if (!RaftPeerId.valueOf(meant).equals(self)) {
-            throw new IOException("this is %s, not %s".formatted(self, RaftPeerId.valueOf(meant)));
+            throw new IOException("peer id mismatch: this is %s, not %s".formatted(self, RaftPeerId.valueOf(meant)));
         }
     }
 }

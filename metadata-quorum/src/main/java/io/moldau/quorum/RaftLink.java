@@ -17,8 +17,8 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.jspecify.annotations.Nullable;
 
-/// Between Ratis and the port for other nodes. A quorum of one has no port: then nothing of gRPC is
-/// loaded, and whatever would need a peer is refused. The port may come later.
+/// Connects Ratis to the inter-node port. A single-node quorum has no port: gRPC is then not
+/// loaded, and operations that need a peer fail. The port may be attached later.
 final class RaftLink {
     private final Map<RaftPeerId, CommitNews> followers = new ConcurrentHashMap<>();
     private final Set<RaftPeerId> followed = new HashSet<>();
@@ -29,10 +29,10 @@ final class RaftLink {
 
     /// The calls to other nodes.
     interface Calls extends RaftServerProtocol {
-        /// An append without entries, whose answer nobody waits for.
+        /// Sends an empty append that carries the commit index, without waiting for the response.
         void tell(AppendEntriesRequestProto news);
 
-        /// A stream of appends to a follower.
+        /// Opens a stream of appends to a follower.
         AppendStream openAppends(RaftPeerId follower, AppendReplies replies) throws IOException;
     }
 
@@ -43,27 +43,27 @@ final class RaftLink {
         void close();
     }
 
-    /// What comes back on an [AppendStream]: an answer to every append that has entries, and to
-    /// others where they are refused.
+    /// Receives the responses on an [AppendStream]. Every append with entries has a response; an
+    /// empty append has one only if it is rejected.
     interface AppendReplies {
         void replied(AppendEntriesReplyProto reply);
 
-        /// Nothing comes any more.
+        /// Called when the stream has ended.
         ///
-        /// @param unknown true if the other end knows no such stream
+        /// @param unknown true if the follower does not implement the stream
         void broken(boolean unknown);
     }
 
-    /// From now on the peers are reached through `opened`.
+    /// Attaches the port: from now on, peers are reached through `opened`.
     void open(Calls opened) {
         calls = opened;
     }
 
-    /// Calls to other voters and listeners.
+    /// Returns the calls to other voters and observers.
     Calls calls() throws IOException {
         var open = calls;
         if (open == null) {
-            throw new IOException("this node is alone in its quorum");
+            throw new IOException("this node is the only member of its quorum");
         }
         return open;
     }
@@ -91,19 +91,19 @@ final class RaftLink {
         }
     }
 
-    /// Who answers the calls of others.
+    /// Returns the server that handles calls from other nodes.
     ///
-    /// @throws IOException this node does not take part just now
+    /// @throws IOException if Ratis is not running
     RaftServer server() throws IOException {
         var serving = server;
         if (serving == null) {
-            throw new IOException("this node's quorum is not running");
+            throw new IOException("the metadata quorum is not running on this node");
         }
         return serving;
     }
 
-    /// Whether `leader`, which is this node in one of its terms, had nothing to send to `follower`
-    /// before.
+    /// Returns true for the first appender that `leader`, which represents this node in one term,
+    /// creates for `follower`.
     synchronized boolean isFirstOf(LeaderState leader, RaftPeerId follower) {
         if (!leader.equals(leading)) {
             leading = leader;
@@ -112,7 +112,7 @@ final class RaftLink {
         return followed.add(follower);
     }
 
-    /// As leader: what is heard from a follower is noted with its appender.
+    /// On the leader: registers the appender that tracks a follower's responses.
     ///
     /// @param stream see [CommitNews]
     void follows(LogAppender appender, BooleanSupplier stream) {
@@ -124,7 +124,7 @@ final class RaftLink {
         return news == null ? null : news.follower();
     }
 
-    /// As leader: `follower` has answered an append.
+    /// On the leader: handles the response of `follower` to an append.
     void appended(
             RaftPeerId follower, AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
         var news = followers.get(follower);
@@ -134,7 +134,7 @@ final class RaftLink {
         }
     }
 
-    /// As leader: the others may apply what they have, and no append is about to tell them.
+    /// On the leader: sends the commit index to the followers when no append is about to carry it.
     void tellCommitted() {
         var open = calls;
         if (open != null) {

@@ -13,8 +13,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
-/// Ratis's messages on our wire: its Protobuf is a copy under another name, which gRPC knows
-/// nothing of.
+/// A gRPC marshaller for Ratis's messages. Ratis uses a shaded copy of Protobuf, which gRPC's own
+/// marshaller does not accept.
 ///
 /// @param sample any message of the type
 record RaftMessages<T extends MessageLite>(T sample) implements MethodDescriptor.Marshaller<T> {
@@ -26,20 +26,20 @@ record RaftMessages<T extends MessageLite>(T sample) implements MethodDescriptor
     @Override
     public T parse(InputStream bytes) {
         try {
-            // The type is the sample's, which the compiler cannot know.
+            // The sample's parser returns the sample's type, which the compiler cannot verify.
             @SuppressWarnings("unchecked")
             var message =
                     (T) sample.getParserForType().parseFrom(CodedInputStream.newInstance(bytes));
             return message;
         } catch (InvalidProtocolBufferException garbled) {
             throw Status.INTERNAL
-                    .withDescription("a message of the quorum is garbled")
+                    .withDescription("cannot parse a Raft message")
                     .withCause(garbled)
                     .asRuntimeException();
         }
     }
 
-    /// gRPC drains it into its buffers; it is hardly ever read as a stream.
+    /// gRPC normally drains this into its buffers instead of reading it as a stream.
     private static final class MessageStream extends InputStream implements Drainable, KnownLength {
         private final MessageLite message;
         private @Nullable ByteArrayInputStream bytes;

@@ -13,7 +13,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 
-/// One life of Ratis in this process: its server, and in it the one group that there is.
+/// One instance of the Ratis server and its only group.
 final class RaftNode {
     private static final Duration WAKE_INTERVAL = Duration.ofMillis(50);
 
@@ -39,7 +39,7 @@ final class RaftNode {
                         link::tellCommitted);
     }
 
-    /// Starts from what is on disk.
+    /// Starts from the state on disk.
     static RaftNode start(
             QuorumConfig config,
             QuorumDirectory directory,
@@ -61,7 +61,7 @@ final class RaftNode {
                         .setStateMachine(machine)
                         .setProperties(RatisSettings.of(config, isAlone(members, self)))
                         .setParameters(parameters)
-                        // Formats what is not there yet.
+                        // Formats the storage if it does not exist.
                         .setOption(RaftStorage.StartupOption.RECOVER)
                         .build();
         try {
@@ -105,13 +105,14 @@ final class RaftNode {
         return division.getInfo().getLeaderId();
     }
 
-    /// Whether this node leads, and has applied all that was acknowledged before it did.
+    /// Returns true if this node is the leader and has applied all entries that earlier leaders
+    /// committed.
     boolean leads() {
         return division.getInfo().isLeader() && division.getInfo().isLeaderReady();
     }
 
     void close() throws IOException {
-        // It would refuse what the others ask meanwhile all the same, and complain of each.
+        // A closing server would reject requests from other nodes anyway, and log each one.
         link.stopServing(server);
         var failed = new AtomicReference<@Nullable IOException>();
         var closer =

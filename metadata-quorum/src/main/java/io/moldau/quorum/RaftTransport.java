@@ -26,14 +26,13 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
-/// How Ratis's calls leave this node: over the port that all nodes talk over, which is none of
-/// Ratis's business. Ratis finds this class by its name, and in its parameters the [RaftLink] that
-/// leads on from here.
+/// A Ratis transport that uses the shared inter-node port. Ratis loads this class by name and
+/// passes the [RaftLink] in its parameters.
 ///
-/// Whom to dial is not decided by what Ratis believes about addresses, but when a call is made:
-/// nodes move, and a quorum of one may gain peers while it runs.
+/// A peer's address is resolved for each call instead of being taken from Ratis, because nodes
+/// change addresses and a single-node quorum may gain peers while it runs.
 public final class RaftTransport implements RpcType {
-    /// Under which the [RaftLink] stands in Ratis's parameters.
+    /// The key of the [RaftLink] in Ratis's parameters.
     static final String LINK = "moldau.raft.link";
 
     @Override
@@ -44,7 +43,7 @@ public final class RaftTransport implements RpcType {
     @Override
     public RpcFactory newFactory(@Nullable Parameters parameters) {
         if (parameters == null) {
-            throw new IllegalArgumentException("the transport needs its link");
+            throw new IllegalArgumentException("the Raft transport requires a link parameter");
         }
         return new Factory(this, parameters.getNonNull(LINK, RaftLink.class));
     }
@@ -67,7 +66,7 @@ public final class RaftTransport implements RpcType {
             return appender;
         }
 
-        /// Whether it is in the lists of voters, the former or the next, and among the listeners.
+        /// Returns true if the peer is both a voter and an observer in a joint configuration.
         private static boolean changesRole(RaftConfiguration membership, RaftPeerId id) {
             return membership.getPeer(id, RaftPeerRole.FOLLOWER) != null
                     && membership.getAllPeers(RaftPeerRole.LISTENER).stream()
@@ -90,17 +89,17 @@ public final class RaftTransport implements RpcType {
 
         @Override
         public @Nullable InetSocketAddress getInetSocketAddress() {
-            return null; // The membership says where a node is, see Addresses.
+            return null; // Addresses are resolved for each call.
         }
 
         @Override
         public void addRaftPeers(Collection<RaftPeer> peers) {
-            // They are dialled when there is something to tell them.
+            // Connections are opened on demand.
         }
 
         @Override
         public void handleException(RaftPeerId serverId, Exception e, boolean reconnect) {
-            // Connections mend themselves.
+            // Channels reconnect automatically.
         }
 
         @Override

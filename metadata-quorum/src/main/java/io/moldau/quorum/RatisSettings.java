@@ -11,17 +11,17 @@ import org.apache.ratis.server.RaftServerConfigKeys.Snapshot;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// Ratis's settings; none of those that matter is left at its default.
+/// The Ratis configuration. Every relevant setting is set explicitly.
 final class RatisSettings {
-    /// The largest log entry that nodes of every version accept. A batch is kept well below; a
-    /// single command may take all of it.
+    /// The largest log entry that nodes of every version accept. Batches stay well below it, but a
+    /// single command may fill it.
     static final int MAX_ENTRY_BYTES = 2 << 20;
 
     /// The largest log entry from `ClusterImage.LARGE_COMMANDS_LEVEL` on. Ratis allocates a write
     /// buffer of this size.
     static final int MAX_LARGE_ENTRY_BYTES = 8 << 20;
 
-    /// How many bytes of log come between two snapshots, at least and at most.
+    /// The lower and upper bound on the log bytes between two snapshots.
     private static final long SNAPSHOT_AFTER_BYTES_MIN = 512L << 10;
 
     private static final long SNAPSHOT_AFTER_BYTES_MAX = 64L << 20;
@@ -31,7 +31,7 @@ final class RatisSettings {
 
     private RatisSettings() {}
 
-    /// @param alone whether the quorum has no other member as far as this node knows
+    /// @param alone whether this node knows of no other quorum member
     static RaftProperties of(QuorumConfig config, boolean alone) {
         var properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(config.dir().toFile()));
@@ -42,9 +42,9 @@ final class RatisSettings {
         return properties;
     }
 
-    /// Log bytes until the next snapshot: some times the size of the last one. What a restart
-    /// replays, in a JVM that is cold, thus takes about as long as reading the snapshot, and
-    /// writing snapshots stays a small part of writing the log.
+    /// Returns the log bytes until the next snapshot: a multiple of the last snapshot's size.
+    /// Replaying the log in a cold JVM then takes about as long as reading the snapshot, and
+    /// snapshots remain a small fraction of the bytes written.
     static long snapshotAfterBytes(long lastSnapshotBytes) {
         return Math.clamp(
                 lastSnapshotBytes * LOG_PER_SNAPSHOT,
@@ -53,32 +53,33 @@ final class RatisSettings {
     }
 
     private static void storage(RaftProperties properties, QuorumConfig config) {
-        // Small segments: purging drops whole ones, and the open one is kept in memory.
+        // Small segments, because purging deletes whole segments and the open one is kept in
+        // memory.
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         Log.setSegmentCacheNumMax(properties, 2);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
         Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(MAX_LARGE_ENTRY_BYTES));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(MAX_LARGE_ENTRY_BYTES + 64 * 1024));
-        // Otherwise every entry is followed by one more, which tells the others of its commit and
-        // is
-        // itself written and synced by all. RaftLink tells them.
+        // Otherwise Ratis follows every entry with a metadata entry for the commit index, which
+        // every node writes and syncs. RaftLink sends the commit index instead.
         Log.setLogMetadataEnabled(properties, false);
-        // An append is written by whoever brings it, which is one at a time.
+        // The calling thread writes the append; callers are already serialized.
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.setPurgeGap(properties, 1);
         Log.setPurgeUptoSnapshotIndex(properties, true);
-        // LogTail has cut what a crash left; anything else that is wrong must not be swallowed.
+        // Partial writes have already been truncated. Any other corruption must not be ignored.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
 
-        // One call each: below what a message between nodes may hold.
+        // Each chunk is one call, so it must be below the inter-node message size limit.
         Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("4MB"));
 
         Snapshot.setAutoTriggerEnabled(properties, true);
         Snapshot.setAutoTriggerThreshold(properties, config.snapshotThreshold());
         Snapshot.setCreationGap(properties, 1);
         Snapshot.setRetentionFileNum(properties, 2);
-        // A clean stop and a crash start alike: by the last snapshot and the log after it.
+        // A clean shutdown and a crash recover the same way: from the last snapshot and the log
+        // after it.
         Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.RetryCache.setExpiryTime(
                 properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
@@ -91,15 +92,15 @@ final class RatisSettings {
                 properties, TimeDuration.valueOf(alone ? 1 : 150, TimeUnit.MILLISECONDS));
         Rpc.setFirstElectionTimeoutMax(
                 properties, TimeDuration.valueOf(alone ? 5 : 300, TimeUnit.MILLISECONDS));
-        // After a pause of the JVM Ratis would by default close itself (a minute) or step down.
-        // Alone it has nobody to make room for.
+        // By default Ratis steps down after a JVM pause, and closes itself after a pause of a
+        // minute. A single node has no other voter to step down for.
         RaftServerConfigKeys.setCloseThreshold(properties, A_DAY);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, TimeDuration.valueOf(alone ? 10 : 1, TimeUnit.SECONDS));
     }
 
     private static void threads(RaftProperties properties) {
-        // Without these, pools as large as the machine has cores, each.
+        // Otherwise each pool has as many threads as the machine has cores.
         RaftServerConfigKeys.ThreadPool.setProxyCached(properties, true);
         RaftServerConfigKeys.ThreadPool.setServerCached(properties, true);
         RaftServerConfigKeys.ThreadPool.setClientCached(properties, true);

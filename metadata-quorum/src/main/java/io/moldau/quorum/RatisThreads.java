@@ -5,15 +5,15 @@ import java.lang.Thread.State;
 import java.util.List;
 import org.apache.ratis.server.RaftServer;
 
-/// The help that some of Ratis's threads need to come to an end. It does not hand them out, so they
-/// are found by their names.
+/// Workarounds for Ratis threads that do not stop promptly. Ratis does not expose them, so they are
+/// found by name.
 final class RatisThreads {
     private RatisThreads() {}
 
-    /// A listener has a thread that waits for the leader to fall silent, and then does nothing: a
-    /// listener never stands for election. When it becomes a voter, Ratis awaits the end of that
-    /// thread under the lock that the thread may just be waiting for. Then the node would never
-    /// hear of the log again. So the thread is ended before anybody can call.
+    /// Stops an observer's election timer thread before the server accepts calls. The thread has no
+    /// effect, because an observer never starts an election. When an observer is promoted, however,
+    /// Ratis joins the thread while it holds a lock that the thread may be waiting for. That
+    /// deadlock would stop replication to this node permanently.
     static void endWatchOfListeners(RaftServer server) throws IOException {
         for (var group : server.getGroupIds()) {
             var division = server.getDivision(group);
@@ -32,9 +32,8 @@ final class RatisThreads {
         }
     }
 
-    /// The log's writer looks only once a second whether it is to stop, and closing waits for it.
-    /// An interrupt ends it at once, where it waits for work; what it writes just now it may
-    /// finish.
+    /// Interrupts the log writer if it is waiting for work, but not while it is writing. The writer
+    /// checks for shutdown only once a second, and closing the server waits for it.
     static void wakeLogWriter(RaftServer.Division division) {
         for (var thread : named(division.getMemberId() + "-SegmentedRaftLogWorker")) {
             if (thread.getState() == State.TIMED_WAITING) {

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/// The log of the node that leads, over one stream to it. When the stream ends, all that is under
-/// way on it has an unknown end.
+/// Forwards entries to the leader over one stream. When the stream ends, the outcome of all
+/// in-flight entries is unknown.
 final class RemoteLog implements Route, StreamObserver<AppendReply> {
     private final RaftPeerId leader;
     private final String clusterId;
@@ -26,7 +26,7 @@ final class RemoteLog implements Route, StreamObserver<AppendReply> {
     RemoteLog(RaftPeerId leader, Channel channel, String clusterId) {
         this.leader = leader;
         this.clusterId = clusterId;
-        // An answer sends what waits, and no more: the event loop itself can do that.
+        // Handling a response only sends queued entries, so it can run on the event loop.
         this.requests = ForwardGrpc.newStub(channel).withExecutor(Runnable::run).append(this);
     }
 
@@ -99,14 +99,14 @@ final class RemoteLog implements Route, StreamObserver<AppendReply> {
 
     private QuorumUnavailableException lost() {
         return new QuorumUnavailableException(
-                "the connection to %s, which leads the metadata quorum, broke".formatted(leader));
+                "lost the connection to the metadata quorum leader %s".formatted(leader));
     }
 
     void close() {
         synchronized (this) {
             if (!ended) {
                 ended = true;
-                requests.onError(new QuorumUnavailableException("another node leads"));
+                requests.onError(new QuorumUnavailableException("the leader has changed"));
             }
         }
         end();

@@ -14,13 +14,14 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 
-/// Takes the first of two places that a new leader of Ratis gives to one member, and does nothing.
+/// A no-op appender that replaces the first of two appenders that a new Ratis leader creates for
+/// one member.
 ///
-/// While a voter becomes a listener, or a listener a voter, it is in both lists of the membership.
-/// A node that is elected at that moment makes two appenders for it, finds that they are two of one
-/// name, and is then a leader that never leads, of which nobody hears. So the first goes by a name
-/// of its own; the second does the work, and is the one whose progress Ratis counts. This one goes
-/// when the change of the membership is over.
+/// While a member changes between voter and observer, the joint configuration lists it in both
+/// roles. A leader that is elected at that moment creates two appenders for it, fails on the
+/// duplicate name, and never becomes ready, without reporting an error. This appender therefore has
+/// a distinct name. The second appender replicates the log, and Ratis tracks its progress. This one
+/// is removed when the membership change completes.
 record RoleChangeAppender(
         RaftServer.Division getServer,
         LeaderState getLeaderState,
@@ -40,7 +41,7 @@ record RoleChangeAppender(
 
     @Override
     public void start() {
-        // The other one does.
+        // The second appender does this.
     }
 
     @Override
@@ -60,7 +61,7 @@ record RoleChangeAppender(
 
     @Override
     public void triggerHeartbeat() {
-        // The other one does.
+        // The second appender does this.
     }
 
     @Override
@@ -75,12 +76,12 @@ record RoleChangeAppender(
 
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat) {
-        throw new UnsupportedOperationException("it sends nothing");
+        throw new UnsupportedOperationException("this appender sends no requests");
     }
 
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex first) {
-        throw new UnsupportedOperationException("it sends nothing");
+        throw new UnsupportedOperationException("this appender sends no requests");
     }
 
     @Override

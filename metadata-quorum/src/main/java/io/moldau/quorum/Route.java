@@ -3,12 +3,11 @@ package io.moldau.quorum;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.Message;
 
-/// The way into the log: on the leader itself, or over the wire to it.
+/// Appends entries to the leader's log, either locally or over the network.
 interface Route {
-    /// Appends an entry. Entries of one submitter that are brought one after the other come into
-    /// the log in that order, or not at all.
+    /// Appends an entry. Consecutive entries of one submitter reach the log in that order or not at
+    /// all.
     ///
-    /// @return the entry's index, once it is applied on the leader; fails when it is not known
-    ///   whether it will ever be
+    /// @return the entry's index, once the leader has applied it; fails if the outcome is unknown
     CompletableFuture<Long> append(Message entry);
 }

@@ -23,25 +23,26 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 
-/// Writes snapshots so that a file with a snapshot's name is always a whole one: write, sync, note
-/// the MD5, rename, sync the directory. And reads them.
+/// Reads and writes snapshots. A file with a snapshot's name is always complete, because the steps
+/// are: write, sync, store the MD5, rename, sync the directory.
 ///
 /// ```
-/// file: AppliedBatches | what SnapshotCodec writes
+/// file: AppliedBatches | SnapshotCodec output
 /// ```
 final class SnapshotFiles {
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private SnapshotFiles() {}
 
-    /// All that is replicated.
+    /// The complete replicated state.
     record SnapshotContent(MetadataState state, AppliedBatches ledger) {
         static SnapshotContent empty() {
             return new SnapshotContent(new MetadataState(), new AppliedBatches());
         }
     }
 
-    /// Writes `content`, applied up to `reached`, into the folder of `storage`.
+    /// Writes `content` as the snapshot for the given term and index into the directory of
+    /// `storage`.
     static SingleFileSnapshotInfo write(
             SnapshotContent content, TermIndex reached, SimpleStateMachineStorage storage)
             throws IOException {
@@ -78,9 +79,9 @@ final class SnapshotFiles {
                 new DigestOutputStream(Channels.newOutputStream(channel), digest), BUFFER_BYTES);
     }
 
-    /// Reads a snapshot and checks it against the MD5 that was noted; notes it where none was.
+    /// Reads a snapshot and verifies it against the stored MD5. Stores the MD5 if it is missing.
     ///
-    /// @throws IOException it is damaged
+    /// @throws IOException if the snapshot is corrupt
     static SnapshotContent read(Path file) throws IOException {
         var state = new MetadataState();
         AppliedBatches ledger;
@@ -95,16 +96,16 @@ final class SnapshotFiles {
         var md5 = MD5Hash.newInstance(digest.digest());
         var noted = MD5FileUtil.readStoredMd5ForFile(file.toFile());
         if (noted == null) {
-            // Ratis passes over a snapshot without one.
+            // Ratis ignores a snapshot without an MD5 file.
             MD5FileUtil.saveMD5File(file.toFile(), md5);
         } else if (!noted.equals(md5)) {
-            throw new IOException("its MD5 is %s, not %s".formatted(md5, noted));
+            throw new IOException("MD5 mismatch: computed %s, stored %s".formatted(md5, noted));
         }
         return new SnapshotContent(state, ledger);
     }
 
-    /// Reads a snapshot that Ratis received from the leader, and syncs it: Ratis does not, and
-    /// begins a log that reaches back no further.
+    /// Syncs and reads a snapshot that Ratis received from the leader. Ratis does not sync it,
+    /// although it discards the log before it.
     static SnapshotContent settle(Path file) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);

@@ -6,8 +6,8 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
-/// The folder of snapshots. Ratis asks for the latest one at every append; as long as there is none
-/// it would look through the folder each time.
+/// The snapshot directory, with the latest snapshot cached. Ratis requests it on every append, and
+/// would list the directory each time while there is no snapshot.
 final class SnapshotStorage extends SimpleStateMachineStorage {
     private volatile @Nullable SingleFileSnapshotInfo latest;
 
@@ -29,7 +29,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         return latest;
     }
 
-    /// Size of the latest one; 0 while there is none.
+    /// Returns the size of the latest snapshot, or 0 if there is none.
     long latestBytes() {
         var newest = latest;
         return newest == null ? 0 : newest.getFile().getFileSize();

@@ -1,6 +1,6 @@
 package io.moldau.quorum;
 
-/// Who is told of what the state machine comes to.
+/// The components that the state machine notifies.
 record StateMachineContext(
         PublishedState board,
         Failure failure,
@@ -9,16 +9,16 @@ record StateMachineContext(
         Leadership leadership,
         Standing standing) {
 
-    /// Who is told that this node's place in the quorum may have changed.
+    /// Receives events that may change this node's membership in the quorum.
     interface Standing {
         void membershipChanged();
 
-        /// An entry was committed that nobody here brought, such as a new membership.
+        /// Called when an entry without commands, such as a new configuration, has been committed.
         void committed();
 
-        /// Ratis has ended this node's part.
+        /// Called when Ratis has shut down on this node.
         ///
-        /// @param dismissed the others said that this node does not vote any more
+        /// @param dismissed true if the other nodes reported that this node is no longer a voter
         void ended(boolean dismissed);
     }
 }

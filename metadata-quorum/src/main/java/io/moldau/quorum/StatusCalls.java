@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
-/// The leader's view of the quorum, for nodes that do not lead: only a leader hears of every
-/// member.
+/// Serves this node's view of the quorum. Followers request it from the leader, because only the
+/// leader tracks every member.
 final class StatusCalls extends MembersGrpc.MembersImplBase {
     private static final long TIMEOUT_MS = 2_000;
     private static final int ID_BYTES = 2 * Long.BYTES;
@@ -26,7 +26,7 @@ final class StatusCalls extends MembersGrpc.MembersImplBase {
     private final String clusterId;
     private final Supplier<Optional<QuorumStatus>> status;
 
-    /// @param status the quorum as this node knows it; empty while it does not take part
+    /// @param status this node's view of the quorum; empty while Ratis is not running
     StatusCalls(String clusterId, Supplier<Optional<QuorumStatus>> status) {
         this.clusterId = clusterId;
         this.status = status;
@@ -52,7 +52,7 @@ final class StatusCalls extends MembersGrpc.MembersImplBase {
                             @Override
                             public void onCompleted() {
                                 answer.completeExceptionally(
-                                        new IllegalStateException("the leader said nothing"));
+                                        new IllegalStateException("the leader sent no response"));
                             }
                         });
         return answer;
@@ -63,7 +63,7 @@ final class StatusCalls extends MembersGrpc.MembersImplBase {
         if (!request.getClusterId().equals(clusterId)) {
             replies.onError(
                     Status.PERMISSION_DENIED
-                            .withDescription("this is cluster " + clusterId)
+                            .withDescription("cluster id mismatch: this node belongs to cluster " + clusterId)
                             .asRuntimeException());
             return;
         }
@@ -71,7 +71,7 @@ final class StatusCalls extends MembersGrpc.MembersImplBase {
         if (known.isEmpty()) {
             replies.onError(
                     Status.UNAVAILABLE
-                            .withDescription("this node does not take part in the quorum yet")
+                            .withDescription("the metadata quorum is not running on this node yet")
                             .asRuntimeException());
             return;
         }

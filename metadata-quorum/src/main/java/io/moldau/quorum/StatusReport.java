@@ -11,7 +11,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Reads a [QuorumStatus] off Ratis.
+/// Builds a [QuorumStatus] from Ratis's state.
 final class StatusReport {
     private static final int NO_LEADER = -1;
 
@@ -55,8 +55,8 @@ final class StatusReport {
         return new Replica(id, directoryId, end, heardMs, caughtUp ? heardMs : -1);
     }
 
-    /// A closed log does not say where it ends: this node is about to stop, or its quorum starts
-    /// over as a listener.
+    /// Falls back to the commit index if the log is closed, because this node is stopping or
+    /// restarting Ratis as an observer.
     private static long endOf(RaftLog log) {
         try {
             return log.getNextIndex();

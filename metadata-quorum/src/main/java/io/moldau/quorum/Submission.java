@@ -6,10 +6,10 @@ import io.moldau.proto.metadata.Command;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A command on its way; `future` completes with what it was decided to. Without a command it only
-/// asks to be told when the log has come this far.
+/// A submitted command; `future` completes with its outcome. Without a command it is a read
+/// barrier, which completes when this node has applied the log up to it.
 ///
-/// @param deadlineNanos when it is given up, by [System#nanoTime()]
+/// @param deadlineNanos the [System#nanoTime()] at which it times out
 record Submission(
         @Nullable MetadataCommand command,
         @Nullable Command encoded,

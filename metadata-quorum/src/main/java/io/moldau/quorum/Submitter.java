@@ -23,25 +23,24 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Brings this node's commands into the log, wherever its leader is, in the order in which they
-/// were submitted; those that wait together go into one entry, and of some kinds into one command
-/// ([JointSubmissions]).
+/// Submits this node's commands to the leader's log in order. Commands that wait at the same time
+/// form one batch, and some are combined into one command ([JointSubmissions]).
 ///
-/// A few entries are under way at a time ([#window]): while the disk syncs one, the next one fills.
-/// When one of them fails, all that are under way are awaited, and then sent again in their order
-/// to whoever leads by then; the [AppliedBatches] sees to it that none counts twice. What a command
-/// was decided to, and that an entry is through, is learned when this node itself applies it.
+/// A few batches are in flight at a time ([#window]), so the next one fills while the disk syncs.
+/// If one fails, the submitter waits for all in-flight batches and then resends them in order to
+/// the current leader; [AppliedBatches] discards duplicates. The submitter learns the outcome of a
+/// batch and its commands when this node applies it.
 ///
-/// There is no thread here; whoever brings a command, or the end of an entry, sends what can be
-/// sent. One at a time does so ([#pump()]), so that the order holds.
+/// This class has no thread. The thread that submits a command or completes a batch sends what is
+/// ready, one thread at a time ([#pump()]), which preserves the order.
 final class Submitter {
-    /// Entries under way at a time.
+    /// The maximum number of batches in flight.
     private static final int DEPTH = 4;
 
     private static final int MAX_COMMANDS = 1000;
     private static final int MAX_BATCH_BYTES = 900 * 1024;
 
-    /// The rest of an entry is Ratis's, and the batch's header.
+    /// Leaves space in the entry for Ratis's fields and the batch header.
     static final int MAX_COMMAND_BYTES = RatisSettings.MAX_ENTRY_BYTES - 64 * 1024;
 
     static final int MAX_LARGE_COMMAND_BYTES = RatisSettings.MAX_LARGE_ENTRY_BYTES - 64 * 1024;
@@ -51,8 +50,8 @@ final class Submitter {
     private static final long RETRY_MS = 20;
     private static final long TICK_MS = 250;
 
-    /// What an answer is completed with that is not needed any more: the node has seen in the log
-    /// what became of the batch.
+    /// Completes the future of an append whose response is no longer needed, because this node has
+    /// seen the batch in the log.
     private static final long DECIDED = -1;
 
     private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
@@ -64,15 +63,15 @@ final class Submitter {
     private final CommitTimes commitTimes = new CommitTimes();
     private volatile @Nullable String stopped;
 
-    // Under this object's lock.
+    // Guarded by this object's lock.
     private final Deque<Batch> window = new ArrayDeque<>();
     private long lastSequence;
     private int underWay;
     private boolean broken;
     private long resumeNanos = System.nanoTime();
 
-    /// @param routes the way to the leader; `null` while there is none
-    /// @param featureLevel what every node knows
+    /// @param routes returns the appender for the leader's log, or `null` while there is no leader
+    /// @param featureLevel returns the finalized feature level
     Submitter(Supplier<@Nullable Route> routes, IntSupplier featureLevel) {
         this.routes = routes;
         this.featureLevel = featureLevel;
@@ -89,14 +88,14 @@ final class Submitter {
             return CompletableFuture.completedFuture(
                     new Outcome.Refused(
                             Errors.MESSAGE_TOO_LARGE,
-                            "The change takes %s bytes, more than the %s that the metadata log takes."
+                            "The change has %s bytes, more than the metadata log's limit of %s."
                                     .formatted(encoded.getSerializedSize(), maxBytes)));
         }
         return enqueue(new Submission(command, encoded, new CompletableFuture<>(), deadline()));
     }
 
-    /// Completes once this node has applied all that was acknowledged anywhere before this call: an
-    /// entry of its own has come into the log behind it.
+    /// Completes once this node has applied everything that any node acknowledged before this call.
+    /// It appends a batch of its own and waits until that is applied.
     CompletableFuture<Outcome> barrier() {
         return enqueue(new Submission(null, null, new CompletableFuture<>(), deadline()));
     }
@@ -115,7 +114,7 @@ final class Submitter {
         return submission.future();
     }
 
-    /// Fails what waits and what is under way, and all that comes later.
+    /// Fails all queued, in-flight and future submissions.
     void stop(String reason) {
         stopped = reason;
         List<Batch> left;
@@ -128,11 +127,11 @@ final class Submitter {
         pump();
     }
 
-    /// Sends what can be sent: also to be called when there may be another way to the leader.
+    /// Sends all batches that are ready. Must also be called when the leader may have changed.
     void pump() {
         int seen = pumping.incrementAndGet();
         if (seen > 1) {
-            return; // Whoever is at it will look again.
+            return; // The thread that is pumping will run another pass.
         }
         do {
             sendAll();
@@ -173,7 +172,7 @@ final class Submitter {
             batch = new Batch(id, ++lastSequence, take());
             check(
                     window.isEmpty() || window.getLast().sequence() == lastSequence - 1,
-                    "batch %s does not follow the one before",
+                    "batch %s does not follow the previous batch",
                     lastSequence);
             window.add(batch);
         }
@@ -217,7 +216,7 @@ final class Submitter {
             batch.answeredBy(answer);
         }
         if (decided) {
-            answer.complete(DECIDED); // Before this thread came back.
+            answer.complete(DECIDED); // The batch was applied before the append call returned.
         }
         var _ =
                 answer.whenComplete((_, failure) -> {
@@ -227,7 +226,8 @@ final class Submitter {
                 });
     }
 
-    /// Nobody knows what becomes of it, unless that has shown already.
+    /// Handles an append with an unknown outcome, unless the batch has since been applied or
+    /// resent.
     private void failed(Batch batch, CompletableFuture<Long> answer) {
         synchronized (this) {
             if (!batch.isAnsweredBy(answer) || !settled(batch)) {
@@ -238,14 +238,14 @@ final class Submitter {
         pump();
     }
 
-    /// @return false if it was not under way
+    /// @return false if the batch was not in flight
     private boolean settled(Batch batch) {
         if (!batch.isUnderWay()) {
             return false;
         }
         batch.settled();
         underWay--;
-        check(underWay >= 0, "batch %s ended twice", batch.sequence());
+        check(underWay >= 0, "batch %s completed twice", batch.sequence());
         return true;
     }
 
@@ -255,8 +255,8 @@ final class Submitter {
         later(RETRY_MS, this::pump);
     }
 
-    /// The batch behind an entry that this node applies just now, if it is this node's own and
-    /// somebody waits for it.
+    /// Returns the batch that this node is applying, if this node submitted it and it has not timed
+    /// out.
     synchronized @Nullable Batch own(long submitter, long sequence) {
         var batch = inWindow(submitter, sequence);
         return batch == null || batch.isAbandoned() ? null : batch;
@@ -274,9 +274,9 @@ final class Submitter {
         return null;
     }
 
-    /// This node has applied an entry with this batch in it.
+    /// Called when this node has applied an entry that contains this batch.
     ///
-    /// @param taken false if it was not its turn, and did not count
+    /// @param taken false if the batch was skipped because it was out of sequence
     void applied(Batch.Part part, boolean taken) {
         if (part.submitter() != id) {
             return;
@@ -285,7 +285,7 @@ final class Submitter {
         synchronized (this) {
             batch = inWindow(id, part.sequence());
             if (batch == null) {
-                return; // It came into the log twice.
+                return; // A duplicate.
             }
             if (taken) {
                 commitTimes.add(System.nanoTime() - batch.sentNanos());
@@ -299,8 +299,8 @@ final class Submitter {
         pump();
     }
 
-    /// This node has been given a snapshot of what the others applied meanwhile: of this node's own
-    /// entries in it nobody can tell any more what they were decided to. The others are sent again.
+    /// Called when this node has installed a snapshot from the leader. Batches that the snapshot
+    /// includes fail, because their outcomes are no longer available. The others are resent.
     void jumped(AppliedBatches ledger) {
         var lost = new ArrayList<Batch>();
         List<Batch> all;
@@ -320,11 +320,11 @@ final class Submitter {
         lost.forEach(batch ->
                 batch.fail(
                         new QuorumUnavailableException(
-                                "the change was decided while this node was behind")));
+                                "the change was applied while this node was lagging, so its outcome is unknown")));
         pump();
     }
 
-    /// While anything waits, somebody must look at the clock.
+    /// Keeps the timeout timer running while any submission is pending.
     private void keepTicking() {
         boolean idle;
         synchronized (this) {
@@ -364,11 +364,11 @@ final class Submitter {
                 waiting.remove();
             }
         }
-        silent.forEach(batch -> batch.unanswered(new QuorumUnavailableException("no answer")));
+        silent.forEach(batch -> batch.unanswered(new QuorumUnavailableException("the append timed out")));
         late.forEach(submission ->
                 submission.fail(
                         new QuorumUnavailableException(
-                                "the metadata quorum did not decide within %s s"
+                                "the metadata quorum did not commit the change within %s s"
                                         .formatted(PATIENCE_MS / 1000))));
     }
 

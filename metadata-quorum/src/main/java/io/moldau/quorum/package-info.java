@@ -1,9 +1,12 @@
 /// The metadata quorum: one Ratis group whose state machine holds the cluster image and the
-/// committed offsets.
+/// committed offsets. It is the counterpart of Kafka's KRaft quorum.
 ///
-/// What lives here: the state machine's shell, snapshot files, submission, recovery of the quorum's
-/// own log, status. What it may touch: `metadata` and its contracts; it is the only room that knows
-/// Ratis. Who calls it: every node's wiring, once, and whoever holds a [MetadataQuorum].
+/// This package contains the state machine adapter, snapshot files, command submission, recovery of
+/// the Raft log and status reporting. It is the only package that uses Ratis. Other packages use it
+/// through [MetadataQuorum].
+///
+/// A member that replicates the log but does not vote is an observer, as in KRaft. Ratis calls this
+/// role `LISTENER`.
 @NullMarked
 package io.moldau.quorum;
 

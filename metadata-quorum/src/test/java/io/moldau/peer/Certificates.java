@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Certificates as an operator makes them, with `openssl`.
+/// Creates test certificates with `openssl`, as an operator would.
 public final class Certificates {
     private Certificates() {}
 
-    /// What one node has: a certificate for 127.0.0.1, signed by an authority of its own.
+    /// Creates the files of one node: a certificate for 127.0.0.1, signed by a new CA.
     public static PeerTls in(Path directory) throws Exception {
         Files.createDirectories(directory);
         run(

@@ -118,9 +118,9 @@ class PeerSecretTest {
         var certified = called(dialling(tls, NONE), served(tls, OURS));
 
         assertThat(another.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(PeerSecret.reason(another)).contains("its cluster.secret is another one");
+        assertThat(PeerSecret.reason(another)).contains("cluster.secret does not match");
         assertThat(none.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(PeerSecret.reason(none)).contains("it has a cluster.secret, this node has none");
+        assertThat(PeerSecret.reason(none)).contains("the node requires cluster.secret, but this node has none");
         assertThat(certified.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(calls).hasValue(0);
     }
@@ -131,11 +131,12 @@ class PeerSecretTest {
 
         var status = called(dialling(Optional.empty(), OURS), address);
 
-        assertThat(PeerSecret.reason(status)).contains("it has no cluster.secret");
+        assertThat(PeerSecret.reason(status)).contains("the node has no cluster.secret");
         assertThat(calls).hasValue(0);
     }
 
-    /// A cluster gets its secret so: first every node is told of it, then every node demands it.
+    /// A cluster enables the secret in two rolling restarts: the first configures it, the second
+    /// requires it.
     @Test
     void neighboursOnTheWayToASecretReachEachOther() {
         for (var pair :
@@ -182,7 +183,7 @@ class PeerSecretTest {
                 socket.getOutputStream().write(word.getBytes(StandardCharsets.ISO_8859_1));
                 socket.setSoTimeout(20_000);
 
-                var answer = socket.getInputStream().readAllBytes(); // Ends when it is hung up on.
+                var answer = socket.getInputStream().readAllBytes(); // Returns when the server closes the connection.
 
                 assertThat(answer.length).isLessThan(200);
             }

@@ -149,10 +149,10 @@ class PeerServerTest {
 
         assertThat(dialling.probe(addressOf(open), 5000).join()).isEqualTo(Probe.ANSWERED);
         open.close();
-        // Another process may have been given the port, for a moment.
+        // Another process may briefly have been assigned the port.
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> dialling.probe(addressOf(open), 5000).join() == Probe.REFUSED);
-        // To whoever comes while its backlog is full the kernel says nothing.
+        // The kernel drops SYNs while the accept backlog is full.
         try (var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var address = new PeerAddress("127.0.0.1", full.getLocalPort());
             await().atMost(Duration.ofSeconds(20))
@@ -160,7 +160,7 @@ class PeerServerTest {
         }
     }
 
-    /// As when a dial meets a process in the moment of its death.
+    /// This happens when a connection attempt arrives just as the process terminates.
     @Test
     void findsAProcessGoneThatLeftTheFirstDialWithoutAnAnswer() throws Exception {
         // given
@@ -171,7 +171,7 @@ class PeerServerTest {
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> dialling.probe(address, 200).join() == Probe.SILENT);
             probe = dialling.probe(address, 5000);
-            dialling.probe(address, 50).join(); // By its end the first dial is under way.
+            dialling.probe(address, 50).join(); // When this returns, the first connection attempt is in flight.
 
             // when: the port closes
         }
@@ -188,7 +188,7 @@ class PeerServerTest {
         echo(dialling, address, 1);
         first.close();
         long dead = System.nanoTime();
-        // Long enough for the pauses between two attempts to have grown.
+        // Wait long enough for the reconnect backoff to have grown.
         await().pollInterval(Duration.ofMillis(50))
                 .until(() ->
                         refusal(dialling, address) == Status.Code.UNAVAILABLE

@@ -17,7 +17,7 @@ class AppliedBatchesTest {
         assertThat(ledger.take(7, 2)).isTrue();
     }
 
-    /// Each node keeps one of its own, and they must stay alike.
+    /// Each node has its own copy, and the copies must evict the same submitters.
     @Test
     void lookingAtASubmitterDoesNotKeepItLonger() {
         // given

@@ -29,11 +29,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three nodes with sessions, over real sockets and in one process.
+/// Three nodes with sessions in one process, connected by real sockets.
 class ControllerOfThreeTest {
     private static final ControllerSettings SETTINGS = ControllerSettings.DEFAULTS;
 
-    /// Well below the session time-out: the break itself must have been noticed.
+    /// Well below the session timeout, so the controller must have detected the closed connection.
     private static final Duration AT_ONCE = Duration.ofMillis(SETTINGS.sessionTimeoutMs() - 500);
 
     @TempDir Path temp;
@@ -120,7 +120,8 @@ class ControllerOfThreeTest {
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
-    /// Of partition `number`, which node `number + 1` prefers.
+    /// Returns the leader of partition `number`, or `NO_LEADER` while its preferred replica, node
+    /// `number + 1`, is still the leader.
     private static int leader(ClusterImage image, int number) {
         var partition = Objects.requireNonNull(image.partition("t", number));
         return partition.leader() == number + 1 ? PartitionImage.NO_LEADER : partition.leader();

@@ -31,7 +31,8 @@ class ElectionTurnTest {
         assertThat(ElectionTurn.delayMs(2, LEFT, ends)).hasValue(delay(2, 1));
     }
 
-    /// What came from the dead one may have arrived while they asked each other.
+    /// Entries from the failed leader may have arrived while the voters exchanged their log end
+    /// offsets.
     @Test
     void twoThatTakeThemselvesForTheFirstDoNotStandAtOnce() {
         long first = ElectionTurn.delayMs(1, LEFT, Map.of(1, 8L, 2, 7L, 3, 7L)).orElseThrow();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A cluster that uses the newest forms of commands and snapshots.
+/// Tests a cluster that uses the latest command and snapshot formats.
 class FinalizedLevelTest {
     private static final int PARTITIONS = 300;
 
@@ -35,7 +35,7 @@ class FinalizedLevelTest {
         return quorum.submit(command).get(30, TimeUnit.SECONDS);
     }
 
-    /// With a snapshot every few entries, and from the log alone.
+    /// Runs once with a snapshot every few entries, and once with the log only.
     @ParameterizedTest
     @ValueSource(ints = {3, 100_000})
     void readsAfterARestartWhatItHasWritten(int snapshotThreshold) throws Exception {

@@ -48,8 +48,8 @@ class JointSubmissionsTest {
     @Test
     void tellEachLeaderWhatItsOwnRequestCameTo() {
         var waiting = submissions(change(2, 0), change(1, 0));
-        var first = new Refused(Errors.FENCED_LEADER_EPOCH, "the one of topic 1");
-        var second = new Refused(Errors.UNKNOWN_TOPIC_ID, "the one of topic 2");
+        var first = new Refused(Errors.FENCED_LEADER_EPOCH, "outcome for topic 1");
+        var second = new Refused(Errors.UNKNOWN_TOPIC_ID, "outcome for topic 2");
 
         JointSubmissions.of(waiting)
                 .getFirst()

@@ -5,11 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What a kill -9 leaves: the files as they are at that moment.
+/// Captures and finds the files that a `kill -9` would leave behind.
 final class Killed {
     private Killed() {}
 
-    /// Copies the directory of a quorum that runs on.
+    /// Copies the directory of a running quorum.
     static Path copyOf(Path running, Path target) throws IOException {
         for (var source : files(running)) {
             var copy = target.resolve(running.relativize(source).toString());
@@ -19,14 +19,14 @@ final class Killed {
         return target;
     }
 
-    /// Every file below `directory`.
+    /// Returns every file below `directory`.
     static List<Path> files(Path directory) throws IOException {
         try (var all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile).toList();
         }
     }
 
-    /// The one file below `directory` whose name begins so.
+    /// Returns the first file below `directory` whose name starts with `prefix`.
     static Path file(Path directory, String prefix) throws IOException {
         return files(directory).stream()
                 .filter(file -> file.getFileName().toString().startsWith(prefix))
@@ -34,11 +34,11 @@ final class Killed {
                 .orElseThrow(() -> new AssertionError("no " + prefix + " in " + directory));
     }
 
-    /// Where Ratis notes its term and vote.
+    /// Returns the file in which Ratis stores its term and vote.
     static Path voteOf(Path directory) throws IOException {
         return files(directory).stream()
                 .filter(file -> file.getFileName().toString().equals("raft-meta"))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("no vote in " + directory));
+                .orElseThrow(() -> new AssertionError("no raft-meta file in " + directory));
     }
 }

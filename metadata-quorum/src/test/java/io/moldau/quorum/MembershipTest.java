@@ -26,7 +26,7 @@ class MembershipTest {
         change.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     }
 
-    /// A node that joins: it starts while the leader lets it in.
+    /// Starts a joining node while the leader adds it to the quorum.
     private static void join(TestCluster cluster, Node joiner, boolean asVoter) {
         var leader = cluster.leader().quorum();
         var member = joiner.member();
@@ -39,7 +39,7 @@ class MembershipTest {
         done(started);
     }
 
-    /// Classic bug 20, RATIS-1911: a joiner begins with an empty configuration.
+    /// Classic bug 20, RATIS-1911: a joining node starts with an empty configuration.
     @Test
     void growsANodeThatWasAloneAndServedToAQuorumOfThree() {
         try (var cluster = new TestCluster(temp).alone()) {
@@ -115,8 +115,8 @@ class MembershipTest {
         }
     }
 
-    /// In the log of the next leader the change has begun and has not ended: there a voter is among
-    /// the listeners as well.
+    /// The next leader's log ends in the joint configuration, in which one voter is also an
+    /// observer.
     @Test
     void leadsOnWhereTheLastLeaderEndedWhileAVoterBecameAListener() {
         try (var cluster = new TestCluster(temp).founded(3)) {

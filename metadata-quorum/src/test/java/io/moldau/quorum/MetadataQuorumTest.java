@@ -179,7 +179,7 @@ class MetadataQuorumTest {
             quorum.onPublished((_, after) -> seen.add(after.topics().size()));
             decided(quorum, node(1, 1, null));
             decided(quorum, topic("t", 1, 1, 1));
-            decided(quorum, commit(0, 1)); // Changes no image.
+            decided(quorum, commit(0, 1)); // Does not change the image.
             decided(quorum, topic("u", 2, 1, 1));
 
             assertThat(seen).containsExactly(0, 1, 2);
@@ -195,7 +195,7 @@ class MetadataQuorumTest {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> {
                         assertThat(bytesOf("log_")).isLessThan(9_000_000);
-                        assertThat(count("snapshot.")).isBetween(1L, 4L); // With MD5s.
+                        assertThat(count("snapshot.")).isBetween(1L, 4L); // Includes the MD5 files.
                     });
         }
         try (var quorum = MetadataQuorum.start(config)) {
@@ -205,7 +205,7 @@ class MetadataQuorumTest {
 
     @Test
     void hasLittleToReplayWhileItKeepsLittle() throws Exception {
-        // given: a state of some bytes, and a log of 1.5 MB about it, in few entries.
+        // given: a small state, and 1.5 MB of log in a few entries.
         try (var quorum = MetadataQuorum.start(config)) {
             for (int i = 0; i < 15; i++) {
                 decided(quorum, group("g", 100_000));
@@ -282,7 +282,7 @@ class MetadataQuorumTest {
             quorum.onFailure(told::complete);
             Files.delete(Killed.file(config.dir(), "log_inprogress"));
 
-            // More than a segment holds: the open one is to be closed, and is not there.
+            // Write more than one segment, so that rolling the deleted open segment fails.
             var last = quorum.submit(group("g0", 1_900_000));
             for (int i = 1; i < 6; i++) {
                 last = quorum.submit(group("g" + i, 1_900_000));

@@ -21,7 +21,7 @@ class PrivateFolderTest {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
                     .isEqualTo("rwx------");
             Files.setPosixFilePermissions(
-                    directory, PosixFilePermissions.fromString("rwxr-xr-x")); // As it was before.
+                    directory, PosixFilePermissions.fromString("rwxr-xr-x")); // As older versions created it.
         }
     }
 }

@@ -27,7 +27,8 @@ class PublishedStateTest {
         assertThat(seen).extracting(ClusterImage::controllerId).containsExactly(3);
     }
 
-    /// A node that started while topics came and went took one for its successor.
+    /// Regression test: a node that missed images during startup confused a deleted topic with the
+    /// one that replaced it.
     @Test
     void whoFollowsMissesNothingThatComesWhileItBegins() throws InterruptedException {
         // given

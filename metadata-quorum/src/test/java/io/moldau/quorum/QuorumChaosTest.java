@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three nodes under load, one of which dies and comes back, again and again.
+/// Three nodes under load, which are repeatedly killed and restarted one at a time.
 @Timeout(600)
 class QuorumChaosTest {
     private static final int ROUNDS = Integer.getInteger("moldau.quorum.chaos.rounds", 1);
@@ -30,7 +30,7 @@ class QuorumChaosTest {
 
     @TempDir Path temp;
 
-    /// Commits offset after offset to a partition of its own, through one node.
+    /// Commits increasing offsets for its own partition through one node.
     private static final class Load {
         private final Node node;
         private final AtomicLong acknowledged = new AtomicLong();
@@ -47,7 +47,7 @@ class QuorumChaosTest {
             var quorum = node.quorum();
             var found = quorum.offsets().get("g", "t", node.id);
             assertThat(found == null ? 0 : found.offset())
-                    .as("what node %s had acknowledged", node.id)
+                    .as("offset that node %s had acknowledged", node.id)
                     .isGreaterThanOrEqualTo(acknowledged.get());
             long first = found == null ? 1 : found.offset() + 1;
             thread = Thread.ofVirtual().start(() -> commitFrom(first, quorum));
@@ -69,10 +69,11 @@ class QuorumChaosTest {
             }
         }
 
-        /// The future completes when the effect is there, and nothing later has been undone.
+        /// A commit must be visible when its future completes, and the offset must never go
+        /// backwards.
         private void assertOrder(MetadataQuorum quorum, long committed) {
             if (quorum.offsets().get("g", "t", node.id).offset() < committed) {
-                wrong = "node %s sees less than its own commit %s".formatted(node.id, committed);
+                wrong = "node %s reads an offset below its own commit %s".formatted(node.id, committed);
             }
         }
 
@@ -116,7 +117,7 @@ class QuorumChaosTest {
             for (var load : loads) {
                 load.stop();
             }
-            // Before the barriers: what is still under way may be acknowledged later.
+            // Read before the barriers: commits that are in flight may be acknowledged later.
             var acknowledged = loads.stream().map(load -> load.acknowledged.get()).toList();
             for (var each : cluster.running()) {
                 each.quorum().readBarrier().get(30, TimeUnit.SECONDS);
@@ -130,7 +131,7 @@ class QuorumChaosTest {
         }
     }
 
-    /// The others, or all when they are all alive, go on.
+    /// Waits until the load on every running node has made progress.
     private static void progress(List<Load> loads, Load victim, int commits) {
         for (var load : loads) {
             if (load != victim || load.running) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QuorumDescriptionTest {
     @TempDir Path temp;
 
-    /// Only the leader hears of every member; a tool may ask any node.
+    /// Only the leader tracks every member, but a tool may send its request to any node.
     @Test
     void aFollowerDescribesTheQuorumAsTheLeaderKnowsIt() {
         try (var cluster = new TestCluster(temp).founded(3)) {
@@ -50,7 +50,8 @@ class QuorumDescriptionTest {
         }
     }
 
-    /// It closes for a moment where a voter becomes a listener, and tools ask then, too.
+    /// Ratis closes briefly when a voter becomes an observer, and tools may send requests at that
+    /// time.
     @Test
     void aNodeWhoseQuorumHasClosedTellsWhatItKnew() {
         try (var cluster = new TestCluster(temp).founded(3)) {

@@ -18,19 +18,19 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kills a real process under load, again and again, and looks what became of its acknowledgements.
+/// Repeatedly kills a real process under load and checks that its acknowledged commits survive.
 class QuorumKillTest {
     private static final int ROUNDS = Integer.getInteger("moldau.kill.rounds", 3);
 
     @TempDir Path temp;
 
-    /// The process that is killed: commits offset after offset, and says which are acknowledged.
+    /// The process that is killed. It commits increasing offsets and prints each acknowledged one.
     public static final class Victim {
         private Victim() {}
 
         public static void main(String[] args) throws Exception {
             var out = new PrintStream(System.out, true);
-            // Small thresholds: snapshots and purges are under way most of the time.
+            // With a small threshold, a snapshot or a purge is in progress most of the time.
             var config = QuorumConfig.of(Path.of(args[0]), 1).withSnapshotThreshold(200);
             var quorum = MetadataQuorum.start(config);
             quorum.submit(node(1, System.nanoTime(), null)).get();
@@ -68,7 +68,8 @@ class QuorumKillTest {
                 for (int i = 0; i < life; i++) {
                     acknowledged = number(lines, "acknowledged");
                 }
-                // The handle, for the process itself would close the pipe as well.
+                // Kill through the handle, because `Process.destroyForcibly` would also close the
+                // pipe.
                 assertThat(victim.toHandle().destroyForcibly()).isTrue();
                 for (var line = lines.readLine(); line != null; line = lines.readLine()) {
                     if (line.matches("acknowledged \\d+")) {
@@ -89,7 +90,7 @@ class QuorumKillTest {
                 return Long.parseLong(line.substring(word.length() + 1));
             }
         }
-        throw new AssertionError("the process ended without a word of " + word);
+        throw new AssertionError("the process exited without printing " + word);
     }
 
     private Process startVictim() throws IOException {

@@ -63,7 +63,7 @@ class QuorumOfThreeTest {
         }
     }
 
-    /// Heartbeats come four times a second.
+    /// Heartbeats are sent four times a second.
     @Test
     void tellsAFollowerOfItsDecisionsAtOnceAndNotWithTheNextHeartbeat() {
         try (var cluster = new TestCluster(temp).founded(3)) {
@@ -212,7 +212,7 @@ class QuorumOfThreeTest {
         }
     }
 
-    /// Classic bug 20: a disk that refuses ends in a clean stop, not in a deaf node.
+    /// Classic bug 20: a failed disk must stop the node instead of leaving it unresponsive.
     @Test
     void endsOnAFollowerThatCannotWriteItsLog() throws Exception {
         try (var cluster = new TestCluster(temp).founded(3)) {
@@ -222,7 +222,7 @@ class QuorumOfThreeTest {
             follower.quorum().onFailure(told::complete);
             Files.delete(Killed.file(follower.dir, "log_inprogress"));
 
-            // More than a segment holds: the open one is to be closed, and is not there.
+            // Write more than one segment, so that rolling the deleted open segment fails.
             var leader = cluster.leader();
             for (int i = 0; i < 6; i++) {
                 decided(leader, group("g" + i));
@@ -249,7 +249,7 @@ class QuorumOfThreeTest {
         }
     }
 
-    /// As one does whose quorum starts over: what comes on calls of their own it may still take.
+    /// A follower that is restarting Ratis behaves like this, and may still accept unary appends.
     @Test
     void doesNotPressAFollowerThatRefusesTheStream() {
         try (var cluster = new TestCluster(temp).founded(3)) {

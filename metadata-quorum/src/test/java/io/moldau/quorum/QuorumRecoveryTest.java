@@ -24,17 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Whatever moment the process dies at: it starts again, and nothing acknowledged is missing.
+/// After a crash at any point, the quorum must restart with everything that it acknowledged.
 class QuorumRecoveryTest {
     private static final int COMMITS = 12;
 
-    /// An entry may end in zeros, which then look like what is not written yet.
+    /// An entry's CRC may end in zeros, which look like preallocated space.
     private static final int ZEROS_IN_A_CRC = 4;
 
     @TempDir Path temp;
     private Path dir;
 
-    /// Bytes of the log in use when the n-th commit was acknowledged.
+    /// The used length of the log when the n-th commit was acknowledged.
     private final List<Integer> usedBytes = new ArrayList<>();
 
     @BeforeEach
@@ -127,7 +127,7 @@ class QuorumRecoveryTest {
                         assertThat(mended.length).isGreaterThanOrEqualTo(used);
                     }
                 }
-                // What is mended needs no mending.
+                // Repair is idempotent.
                 assertThat(LogTail.soundLength(log, mended, 0)).isEqualTo(mended.length);
             }
         }
@@ -167,7 +167,7 @@ class QuorumRecoveryTest {
 
         assertThatThrownBy(() -> offsetAfterStart(dir))
                 .isInstanceOf(QuorumStartException.class)
-                .hasMessageContaining("damaged at byte")
+                .hasMessageContaining("corrupt at byte")
                 .hasMessageContaining("restore");
         assertThat(Files.readAllBytes(log)).isEqualTo(bytes);
     }

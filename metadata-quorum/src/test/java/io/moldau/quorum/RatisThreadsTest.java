@@ -63,7 +63,7 @@ class RatisThreadsTest {
         return server;
     }
 
-    /// What a leader sends when it has made the listener a voter.
+    /// The append with which a leader promotes the observer to a voter.
     private AppendEntriesRequestProto promotion() {
         var voters = List.of(leader, peer(2, RaftPeerRole.FOLLOWER));
         var membership =
@@ -84,8 +84,8 @@ class RatisThreadsTest {
                 .build();
     }
 
-    /// The third node of an hour-long chaos run lost its disk, came back, and was deaf from the
-    /// moment when it became a voter again.
+    /// Regression test: in a chaos run, a node that rejoined after losing its disk stopped
+    /// replicating when it was promoted to a voter.
     @Test
     void aListenerBecomesAVoterEvenWhileItsOwnThreadWantsTheLock() throws Exception {
         // given
@@ -102,7 +102,8 @@ class RatisThreadsTest {
         server.close();
     }
 
-    /// Ratis takes the division's lock for each append; whoever comes meanwhile waits.
+    /// Ratis holds the division's lock during each append, so the election timer thread blocks on
+    /// it.
     private AppendResult promoteUnderLock(RaftServer server, RaftServer.Division division) {
         CompletableFuture<AppendEntriesReplyProto> reply;
         synchronized (division) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Starts from snapshots, whole and damaged.
+/// Tests startup from valid and corrupt snapshots.
 class SnapshotRecoveryTest {
     private static final int TOPICS = 60;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class StatusCallsTest {
     private static final QuorumStatus STATUS = new QuorumStatus(2, 7, 42, List.of(), List.of());
 
-    /// What a caller hears: descriptions, and the status it ended with.
+    /// Records the responses and the final status of a call.
     private static final class Caller implements StreamObserver<QuorumDescription> {
         private final List<QuorumDescription> told = new ArrayList<>();
         private Status ended = Status.UNKNOWN;

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A submitter before a log that does what changes of leaders do to it: entries are lost, come
-/// twice, come late, and of many nobody hears what became of them.
+/// Runs a submitter against a log that simulates leader changes: entries are lost, duplicated or
+/// delayed, and many appends have an unknown outcome.
 @Timeout(60)
 class SubmitterTest {
     private static final int COMMANDS = 300;
@@ -68,7 +68,7 @@ class SubmitterTest {
     private CompletableFuture<Long> append(Message message, Random random, Submitter submitter) {
         var entry = message.getContent();
         if (log.isShutdown()) {
-            return CompletableFuture.failedFuture(new QuorumUnavailableException("it is over"));
+            return CompletableFuture.failedFuture(new QuorumUnavailableException("the log is shut down"));
         }
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -88,15 +88,15 @@ class SubmitterTest {
                             late.add(entry);
                         }
                         default -> {
-                            // It is lost.
+                            // The entry is lost.
                         }
                     }
-                    throw new QuorumUnavailableException("nobody knows");
+                    throw new QuorumUnavailableException("outcome unknown");
                 },
                 log);
     }
 
-    /// As the state machine does it.
+    /// Applies an entry as the state machine does.
     private void apply(ByteString entry, Submitter submitter) {
         index++;
         for (var part : Batch.parts(entry)) {

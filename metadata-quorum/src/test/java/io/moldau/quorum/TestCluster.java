@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Several quorums in this process, which talk over real sockets.
+/// Several quorum nodes in this process, connected by real sockets.
 final class TestCluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(30);
     static final String CLUSTER = "cluster";
@@ -42,7 +42,7 @@ final class TestCluster implements AutoCloseable {
     private final int snapshotThreshold;
     private final Map<Integer, Node> nodes = new TreeMap<>();
 
-    /// A node, which may be running or not.
+    /// A node, which may be running or stopped.
     final class Node {
         final int id;
         final Path dir;
@@ -106,12 +106,12 @@ final class TestCluster implements AutoCloseable {
                             QuorumConfig.of(dir, id).withGroup(new Group.Lone(CLUSTER)));
         }
 
-        /// Lets others in.
+        /// Opens the quorum to other nodes.
         void open() {
             quorum().openTo(server, channels);
         }
 
-        /// As by kill -9: the sockets go first, and nothing is said to anyone.
+        /// Simulates `kill -9`: the sockets close first, so the other nodes get no notification.
         void kill() {
             server.close();
             channels.close();
@@ -119,7 +119,7 @@ final class TestCluster implements AutoCloseable {
             quorum = null;
         }
 
-        /// On another port, of which nobody has been told.
+        /// Restarts on a new port that the other nodes do not know.
         void restartElsewhere() {
             port = 0;
             openPort();
@@ -127,7 +127,7 @@ final class TestCluster implements AutoCloseable {
         }
 
         void restart() {
-            // Meanwhile the kernel may have lent the port to a connection.
+            // The kernel may have assigned the port to an outbound connection in the meantime.
             await().atMost(PATIENCE)
                     .ignoreException(PeerUnavailableException.class)
                     .until(() -> {
@@ -148,7 +148,7 @@ final class TestCluster implements AutoCloseable {
         this.snapshotThreshold = snapshotThreshold;
     }
 
-    /// A cluster of `count` voters, numbered from 1, which have found each other.
+    /// Starts a cluster of `count` voters with ids from 1.
     TestCluster founded(int count) {
         for (int id = 1; id <= count; id++) {
             nodes.put(id, new Node(id));
@@ -160,7 +160,7 @@ final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /// A cluster of one that has no port, see [Node#open()].
+    /// Starts a single-node cluster without an inter-node port, see [Node#open()].
     TestCluster alone() {
         var node = new Node(1);
         nodes.put(1, node);
@@ -183,7 +183,7 @@ final class TestCluster implements AutoCloseable {
         return nodes.get(id);
     }
 
-    /// A new node, not started.
+    /// Adds a node without starting it.
     Node added(int id) {
         var node = new Node(id);
         nodes.put(id, node);

@@ -6,28 +6,30 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
 
-/// Which place a node that asks for one gets. Pure: it decides, and the caller makes it so.
+/// Decides whether a node may join the cluster, and with which node id. It has no side effects: the
+/// caller applies the decision.
 final class Admission {
     private Admission() {}
 
-    /// Who asks.
+    /// The node that requests to join.
     record Applicant(
             Uuid directoryId, OptionalInt nodeId, PeerAddress address, boolean brokerOnly) {}
 
     sealed interface Decision {
-        /// It belongs already: the answer to its first request was lost, or it lost its memory of
-        /// it.
+        /// The node is already a member: the response to its first request was lost, or it lost its
+        /// stored membership.
         record Known(Peer peer) implements Decision {}
 
         record Admit(Peer peer) implements Decision {}
 
-        /// It comes instead of one whose disk was lost.
+        /// The node replaces a member whose disk was lost.
         record Replace(Peer gone, Peer peer) implements Decision {}
 
         record Refuse(String sentence) implements Decision {}
     }
 
-    /// @param promised numbers that other nodes were promised, and this one perhaps
+    /// @param promised the node ids that are reserved for joining nodes, possibly including this
+    ///     one
     static Decision decide(Applicant applicant, Members members, Reservations promised) {
         for (var member : members.all()) {
             if (member.directoryId().equals(applicant.directoryId())) {
@@ -42,9 +44,7 @@ final class Admission {
                 && decision instanceof Decision.Replace(var gone, _)
                 && members.voters().contains(gone)) {
             return new Decision.Refuse(
-                    ("this node would replace node %s, which is a voter of the metadata quorum, but"
-                                    + " it has process.roles=broker: give it another node.id, or set"
-                                    + " process.roles=broker,controller")
+                    ("this node would replace node %s, which is a voter of the metadata quorum, but it has process.roles=broker: set another node.id, or set process.roles=broker,controller")
                             .formatted(gone.nodeId()));
         }
         return decision;
@@ -55,7 +55,7 @@ final class Admission {
         var other = promised.holder(nodeId).filter(holder -> !isHere(holder, applicant));
         if (other.isPresent()) {
             return new Decision.Refuse(
-                    "node.id=%s was just given to the node at %s: give this one another, or leave node.id out"
+                    "node.id=%s is reserved for the joining node at %s: set another node.id, or leave it unset"
                             .formatted(nodeId, other.get().address()));
         }
         var peer = new Peer(nodeId, applicant.directoryId(), applicant.address());
@@ -65,7 +65,7 @@ final class Admission {
         }
         if (members.isAlive(nodeId)) {
             return new Decision.Refuse(
-                    "node.id=%s is taken by the node at %s, which is alive: give this one another, or leave node.id out"
+                    "node.id=%s is in use by the live node at %s: set another node.id, or leave it unset"
                             .formatted(
                                     nodeId,
                                     former.map(member -> member.address().toString())
@@ -75,14 +75,14 @@ final class Admission {
                 .orElseGet(() -> new Decision.Admit(peer));
     }
 
-    /// Whether that is who asks, perhaps before it lost its disk.
+    /// Returns true if `holder` is the joining node, possibly from before it lost its disk.
     private static boolean isHere(Peer holder, Applicant applicant) {
         return holder.directoryId().equals(applicant.directoryId())
                 || holder.address().equals(applicant.address());
     }
 
-    /// Whoever listens where another node did takes its number and its partitions: two cannot
-    /// listen at one address, so the other is gone.
+    /// A node at the address of an existing member inherits its node id and partitions. Two nodes
+    /// cannot listen on one address, so that member no longer exists.
     private static Decision unnumbered(
             Applicant applicant, Members members, Reservations promised) {
         Optional<Peer> former =

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds a node its place: asks the others again and again, and does what [ClusterDiscovery] makes
-/// of it.
+/// Obtains the membership of a new node: polls the other nodes and acts on the results of
+/// [ClusterDiscovery].
 ///
-/// One thread asks, hears and decides; the service that answers others reads what it last had to
-/// say.
+/// One thread sends the requests and processes the responses. The service that responds to other
+/// nodes reads the latest state that this thread has published.
 public final class Bootstrap {
     private static final Logger LOGGER = LoggerFactory.getLogger(Bootstrap.class);
     private static final long ASK_INTERVAL_MS = 25;
@@ -54,13 +54,13 @@ public final class Bootstrap {
     private long askAtNanos = System.nanoTime();
     private String reported = "";
 
-    /// What the operator asks of the node.
+    /// The node's bootstrap configuration.
     ///
-    /// @param nodeId empty to be given one
-    /// @param clusterId empty for any
-    /// @param address under which others reach it, where the settings tell
-    /// @param port on which its port for other nodes is bound
-    /// @param named the addresses of the other nodes, and perhaps its own
+    /// @param nodeId empty to have one assigned
+    /// @param clusterId empty to accept any cluster
+    /// @param address the advertised address, if it is configured
+    /// @param port the port that the inter-node server is bound to
+    /// @param named the addresses of the other nodes, possibly including this node's own
     public record Asked(
             OptionalInt nodeId,
             Optional<String> clusterId,
@@ -75,7 +75,7 @@ public final class Bootstrap {
         record Called(PeerAddress name) implements Event {}
     }
 
-    /// @param stored what `directory` holds; without a place
+    /// @param stored the contents of `directory`, which has no membership yet
     public Bootstrap(Path directory, StoredMembership stored, Asked asked, PeerChannels channels) {
         this.directory = directory;
         this.stored = stored;
@@ -95,15 +95,15 @@ public final class Bootstrap {
         this.greeting = discovery.greeting();
     }
 
-    /// What the node says of itself until it has a place.
+    /// Returns this node's discovery response until it is a member.
     public Greeting greet(Optional<PeerAddress> calledAs) {
         calledAs.ifPresent(name -> events.add(new Event.Called(name)));
         return greeting;
     }
 
-    /// Returns once the node has a place, and that is written down.
+    /// Blocks until the node has a membership and has persisted it.
     ///
-    /// @throws BootstrapException it cannot have one
+    /// @throws BootstrapException if the node cannot become a member
     public StoredMembership settle() {
         try {
             while (true) {
@@ -117,12 +117,12 @@ public final class Bootstrap {
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new BootstrapException(false, "the search for the cluster was cut short");
+            throw new BootstrapException(false, "cluster discovery was interrupted");
         }
     }
 
-    /// At most once per interval: a request to a closed port fails at once, and repeating it
-    /// immediately would occupy a processor.
+    /// At most once per interval: a request to a closed port fails immediately, and retrying
+    /// without a delay would occupy a processor.
     private void askThoseThatAreIdle() {
         long now = System.nanoTime();
         if (now - askAtNanos < 0) {
@@ -170,8 +170,7 @@ public final class Bootstrap {
             }
             case Verdict.Found(var formation) when mayBeSharedName(formation) -> {
                 report(
-                        ("%s leads to this node but also resolves to another address, so there may"
-                                        + " be more controllers: list each controller by its own name")
+                        ("%s resolves to this node but also to another address, so there may be more controllers: list each controller by its own name")
                                 .formatted(asked.rules().setting()));
                 yield Optional.empty();
             }
@@ -184,7 +183,7 @@ public final class Bootstrap {
     }
 
     /// Behind a load balancer or a name with several addresses, each controller could reach only
-    /// itself and found a cluster of one.
+    /// itself and bootstrap a single-node cluster.
     private boolean mayBeSharedName(Formation formation) {
         return asked.rules().partialList()
                 && formation.voters().size() == 1
@@ -204,7 +203,7 @@ public final class Bootstrap {
             LOGGER.atDebug()
                     .addKeyValue("address", name)
                     .setCause(unresolved)
-                    .log("cannot resolve");
+                    .log("cannot resolve the address");
             return false;
         }
     }
@@ -235,7 +234,7 @@ public final class Bootstrap {
                 case NOT_NOW, RESULT_NOT_SET -> notNow(response.getNotNow());
             };
         } catch (StatusRuntimeException gone) {
-            return notNow("the node at %s does not answer any more".formatted(via));
+            return notNow("the node at %s no longer responds".formatted(via));
         }
     }
 
@@ -253,8 +252,8 @@ public final class Bootstrap {
         return Optional.empty();
     }
 
-    /// A node that nobody named, and whose settings do not tell, is reached where its connection to
-    /// the others comes from.
+    /// If no list names this node and no address is configured, it advertises the local address of
+    /// its route to `via`.
     private PeerAddress ownAddress(PeerAddress via) {
         return discovery
                 .ownAddress()
@@ -263,11 +262,11 @@ public final class Bootstrap {
 
     private static String localHostTowards(PeerAddress via) {
         try (var socket = new DatagramSocket()) {
-            // Sends nothing: it only asks the system for the way.
+            // Connecting a UDP socket sends nothing; it only selects the route.
             socket.connect(new InetSocketAddress(via.host(), via.port()));
             return socket.getLocalAddress().getHostAddress();
         } catch (IOException | UncheckedIOException noWay) {
-            LOGGER.atDebug().setCause(noWay).log("no way to the other node");
+            LOGGER.atDebug().setCause(noWay).log("no route to the other node");
             return "127.0.0.1";
         }
     }

@@ -1,7 +1,7 @@
 package io.moldau.quorum.bootstrap;
 
-/// The node has no place in the cluster that it was told to join. The message is one sentence for
-/// the operator.
+/// Thrown if the node cannot become a member of the configured cluster. The message is one sentence
+/// for the operator.
 public final class BootstrapException extends RuntimeException {
     private final boolean otherCluster;
 
@@ -10,7 +10,7 @@ public final class BootstrapException extends RuntimeException {
         this.otherCluster = otherCluster;
     }
 
-    /// Whether the node's data, or its settings, are of another cluster.
+    /// Returns true if the node's data or configuration belongs to another cluster.
     public boolean otherCluster() {
         return otherCluster;
     }

@@ -16,23 +16,25 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
-/// How one node finds its cluster, as a pure core: answers go in, a verdict comes out.
+/// The cluster discovery of one node, as a pure state machine: it takes discovery responses and
+/// returns a result.
 ///
-/// A node asks every address that it was told to join, over and over. Whoever belongs to a cluster
-/// says so, and then there is nothing to found. Otherwise a cluster is founded once *all* named
-/// nodes have answered each other: each sees the same set of directories, and the smallest of them
-/// founds. No node decides on what some of the others may not have seen, so two clusters cannot
-/// come of one list, whatever the order of starts; and nobody needs to be told that it is the
-/// first.
+/// A node repeatedly polls every configured address. If any response comes from a member of a
+/// cluster, the node joins that cluster. Otherwise a cluster is bootstrapped once *all* listed
+/// nodes have responded to each other: every node then sees the same set of directory ids, and the
+/// node with the smallest id bootstraps the cluster. No node acts on a set that the others have not
+/// confirmed, so one list never produces two clusters, regardless of the start order, and no node
+/// has to be configured as the first.
 ///
-/// Which spelling of an address an operator chose does not matter: a node is known by its
-/// directory's id, and knows itself by it too.
+/// Nodes are identified by their directory ids, and recognize themselves in the same way, so the
+/// spelling of an address does not matter.
 ///
-/// A broker-only node waits for a cluster and joins it; the others leave it out of the set. With a
-/// partial list ([FoundingRules#partialList]) the set also includes the nodes that the named nodes
-/// name, transitively, so overlapping lists agree on one set.
+/// A broker-only node waits for a cluster and joins it; the other nodes exclude it from the set.
+/// With a partial list ([FoundingRules#partialList]) the set also includes the nodes that the
+/// listed nodes list, transitively, so overlapping lists agree on one set.
 public final class ClusterDiscovery {
-    /// How many of the first nodes vote; further ones listen until they are needed.
+    /// The maximum number of initial voters. Further nodes are observers until they are needed as
+    /// voters.
     public static final int VOTERS_MAX = 3;
 
     private static final Comparator<PeerAddress> BY_NAME =
@@ -49,12 +51,12 @@ public final class ClusterDiscovery {
     private final Map<PeerAddress, String> silent = new LinkedHashMap<>();
     private Optional<PeerAddress> calledAs = Optional.empty();
 
-    /// The node that asks.
+    /// The node that runs the discovery.
     ///
-    /// @param nodeId empty to be given one
-    /// @param clusterId what its settings ask for; empty for any
-    /// @param address as its own settings tell it; empty when they do not
-    /// @param newClusterId the id that its cluster gets if this node founds it
+    /// @param nodeId empty to have one assigned
+    /// @param clusterId the configured cluster id; empty to accept any
+    /// @param address the configured advertised address, if any
+    /// @param newClusterId the cluster id to use if this node bootstraps the cluster
     public record Self(
             Uuid directoryId,
             OptionalInt nodeId,
@@ -62,7 +64,7 @@ public final class ClusterDiscovery {
             Optional<PeerAddress> address,
             String newClusterId) {}
 
-    /// @param named what the operator wrote; this node itself may be among them, or not
+    /// @param named the configured addresses, which may include this node's own
     public ClusterDiscovery(Self self, List<PeerAddress> named, FoundingRules rules) {
         this.self = self;
         this.configured = List.copyOf(named);
@@ -71,13 +73,13 @@ public final class ClusterDiscovery {
         updateAddresses();
     }
 
-    /// The addresses to send greetings to; may change with every response.
+    /// Returns the addresses to poll. They may change with every response.
     public List<PeerAddress> addresses() {
         return named;
     }
 
-    /// Computed from the current responses only, so an address is forgotten when the node that
-    /// named it restarts with a corrected list.
+    /// Computed from the current responses only, so an address is dropped when the node that listed
+    /// it restarts with a corrected list.
     private void updateAddresses() {
         var all = new ArrayList<>(configured);
         for (int i = 0; rules.partialList() && i < all.size(); i++) {
@@ -91,10 +93,10 @@ public final class ClusterDiscovery {
         silent.keySet().retainAll(named);
         named.stream()
                 .filter(address -> !answers.containsKey(address))
-                .forEach(address -> silent.putIfAbsent(address, "not asked yet"));
+                .forEach(address -> silent.putIfAbsent(address, "not contacted yet"));
     }
 
-    /// The node at `at` said this.
+    /// Handles the response of the node at `at`.
     public Verdict answered(PeerAddress at, Greeting greeting) {
         silent.remove(at);
         answers.put(at, greeting);
@@ -102,9 +104,9 @@ public final class ClusterDiscovery {
         return verdict();
     }
 
-    /// Nobody answered at `at`; what was said there before no longer counts.
+    /// Handles a failed request to `at`, and discards the previous response from that address.
     ///
-    /// @param why in a few words
+    /// @param why a short description of the failure
     public Verdict unanswered(PeerAddress at, String why) {
         answers.remove(at);
         silent.put(at, why);
@@ -112,12 +114,12 @@ public final class ClusterDiscovery {
         return verdict();
     }
 
-    /// Another node reached this one under this name.
+    /// Records the address that another node used to reach this one.
     public void called(PeerAddress name) {
         calledAs = Optional.of(name);
     }
 
-    /// What this node says of itself while it waits.
+    /// Returns this node's discovery response while it has no cluster.
     public Greeting greeting() {
         return new Greeting(
                 self.directoryId(),
@@ -130,8 +132,8 @@ public final class ClusterDiscovery {
                         rules.brokerOnly()));
     }
 
-    /// The name under which it was told of itself, or else what its settings say, or else what
-    /// others call it.
+    /// Returns the listed address that leads to this node, or else the configured address, or else
+    /// the address that another node used.
     public Optional<PeerAddress> ownAddress() {
         return named.stream().filter(this::isSelf).findFirst().or(self::address).or(() -> calledAs);
     }
@@ -163,7 +165,7 @@ public final class ClusterDiscovery {
                 .orElseGet(() -> silent.isEmpty() ? complete() : new Verdict.KeepAsking(missing()));
     }
 
-    /// Somebody of another cluster than this node, or two of different ones, must not be mixed.
+    /// Rejects the configuration if any two nodes, including this one, have different cluster ids.
     private Optional<Verdict> stranger() {
         var mine = self.clusterId();
         var where = "this node";
@@ -173,9 +175,7 @@ public final class ClusterDiscovery {
                 return Optional.of(
                         new Verdict.Refuse(
                                 true,
-                                ("%s belongs to cluster %s, but the node at %s belongs to cluster"
-                                                + " %s: correct %s, or give the node that does not"
-                                                + " belong an empty data directory")
+                                ("%s belongs to cluster %s, but the node at %s belongs to cluster %s: correct %s, or restart the node from the wrong cluster with an empty data directory")
                                         .formatted(
                                                 where,
                                                 mine.get(),
@@ -191,7 +191,7 @@ public final class ClusterDiscovery {
         return Optional.empty();
     }
 
-    /// Clusters that were founded separately can have the same configured cluster id.
+    /// Clusters that were bootstrapped separately can have the same configured cluster id.
     private Optional<Verdict> separateClusters() {
         var founders = new LinkedHashMap<Set<Uuid>, PeerAddress>();
         answers.forEach((address, response) -> {
@@ -205,8 +205,7 @@ public final class ClusterDiscovery {
                 : Optional.of(
                         new Verdict.Refuse(
                                 true,
-                                ("the nodes at %s belong to separately founded clusters with the"
-                                                + " same id: name the nodes of only one of them in %s")
+                                ("the nodes at %s belong to separately bootstrapped clusters with the same id: list the nodes of only one of them in %s")
                                         .formatted(
                                                 text(List.copyOf(founders.values())),
                                                 rules.setting())));
@@ -230,7 +229,7 @@ public final class ClusterDiscovery {
         return member.directoryId().equals(self.directoryId());
     }
 
-    /// Two nodes that were given one number.
+    /// Rejects the configuration if two nodes have the same node id.
     private Optional<Verdict> sameNumber() {
         Map<Integer, Uuid> byNumber = new HashMap<>();
         self.nodeId().ifPresent(id -> byNumber.put(id, self.directoryId()));
@@ -245,25 +244,24 @@ public final class ClusterDiscovery {
                 return Optional.of(
                         new Verdict.Refuse(
                                 false,
-                                "node.id=%s is asked for by two nodes, one of them at %s: give each its own, or none"
+                                "node.id=%s is set on two nodes, one of them at %s: set a unique node.id on each node, or leave it unset"
                                         .formatted(id, answer.getKey())));
             }
         }
         return Optional.empty();
     }
 
-    /// Everybody answered; is it the same everybody for each of them?
+    /// Called when all addresses have responded. Checks that every node sees the same set of nodes.
     private Verdict complete() {
         if (rules.brokerOnly()) {
             return new Verdict.KeepAsking(
-                    ("process.roles=broker never founds a cluster, and none of %s has founded one"
-                                    + " yet: at least one of them needs the controller role")
+                    ("process.roles=broker never bootstraps a cluster, and none of %s has bootstrapped one yet: at least one of them needs the controller role")
                             .formatted(text(named)));
         }
         var seen = seen();
         if (seen.size() < rules.foundersMin()) {
             return new Verdict.KeepAsking(
-                    "%s names %s voters, but its addresses lead to %s: give each voter its own address and the controller role"
+                    "%s lists %s voters, but its addresses lead to %s: give each voter its own address and the controller role"
                             .formatted(rules.setting(), rules.foundersMin(), seen.size()));
         }
         for (var answer : answers.entrySet()) {
@@ -275,12 +273,12 @@ public final class ClusterDiscovery {
             }
             if (theirs.isEmpty()) {
                 return new Verdict.KeepAsking(
-                        "the node at %s has not reached all that it was told to join: %s"
+                        "the node at %s has not reached all of its configured addresses: %s"
                                 .formatted(answer.getKey(), text(theirNames)));
             }
             if (!theirs.equals(seen)) {
                 return new Verdict.KeepAsking(
-                        "the node at %s was told to join %s and this one %s, which are not the same nodes: give all of them the same %s"
+                        "the node at %s lists %s and this node lists %s, which are not the same nodes: give all of them the same %s"
                                 .formatted(
                                         answer.getKey(),
                                         text(theirNames),
@@ -296,7 +294,7 @@ public final class ClusterDiscovery {
         return founder.equals(self.directoryId())
                 ? new Verdict.Found(formation(seen))
                 : new Verdict.KeepAsking(
-                        "the node at %s founds the cluster".formatted(addressOf(founder)));
+                        "the node at %s bootstraps the cluster".formatted(addressOf(founder)));
     }
 
     private PeerAddress addressOf(Uuid directoryId) {
@@ -312,7 +310,7 @@ public final class ClusterDiscovery {
                 silent.entrySet().stream()
                         .map(address -> "%s (%s)".formatted(address.getKey(), address.getValue()))
                         .collect(Collectors.joining(", "));
-        return "%s of the %s addresses in %s %s not answered: %s"
+        return "%s of the %s addresses in %s %s not responded: %s"
                 .formatted(
                         silent.size(),
                         named.size(),
@@ -342,8 +340,8 @@ public final class ClusterDiscovery {
         return new Formation(clusterId, voters);
     }
 
-    /// Everyone with a number: the one that was asked for, or the next that is free, in the order
-    /// of the list; or in the order of the addresses where the list leaves this node out.
+    /// Assigns node ids. A node keeps its configured id, and the others get the next free id in
+    /// list order, or in address order if the list omits this node.
     private List<Peer> members(Set<Uuid> seen) {
         var taken = new HashSet<Integer>();
         self.nodeId().ifPresent(taken::add);

@@ -4,15 +4,16 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/// What a cluster began with. Decided once, by one node, and never changed.
+/// The cluster id and the initial voters of a cluster. One node chooses them at bootstrap, and they
+/// never change.
 ///
-/// @param voters who votes at first, in the order of their directories' ids
+/// @param voters the initial voters, ordered by directory id
 public record Formation(String clusterId, List<Peer> voters) {
     public Formation {
         voters = List.copyOf(voters);
     }
 
-    /// The place of the node with this directory, if it votes at first.
+    /// Returns the initial voter that has this directory id, if any.
     public Optional<Peer> voter(Uuid directoryId) {
         return voters.stream().filter(peer -> peer.directoryId().equals(directoryId)).findFirst();
     }

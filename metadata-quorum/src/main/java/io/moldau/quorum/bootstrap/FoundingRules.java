@@ -1,11 +1,11 @@
 package io.moldau.quorum.bootstrap;
 
-/// Under which conditions a new node founds a cluster with the nodes that its settings name.
+/// The conditions under which a new node bootstraps a cluster with the configured nodes.
 ///
 /// @param setting the name of the setting that lists the addresses, for messages
-/// @param brokerOnly the node never founds a cluster and is never among its first voters
-/// @param partialList the list may name any subset of the controllers, so the node also contacts
-///   the nodes that those name
+/// @param brokerOnly the node never bootstraps a cluster and is never an initial voter
+/// @param partialList the list may contain any subset of the controllers, so the node also contacts
+///     the nodes that those list
 /// @param foundersMin how many distinct nodes the addresses must lead to
 public record FoundingRules(
         String setting, boolean brokerOnly, boolean partialList, int foundersMin) {

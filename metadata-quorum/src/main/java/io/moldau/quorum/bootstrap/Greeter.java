@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Asks nodes who they are.
+/// Sends discovery requests (the `Greet` RPC) to other nodes.
 final class Greeter {
     private final PeerChannels channels;
 
@@ -22,15 +22,15 @@ final class Greeter {
         this.channels = channels;
     }
 
-    /// What became of a question.
+    /// The result of a discovery request.
     sealed interface Reply {
         record Answered(Greeting greeting) implements Reply {}
 
-        /// @param why in a few words
+        /// @param why a short description of the failure
         record Unanswered(String why) implements Reply {}
     }
 
-    /// Never fails.
+    /// Sends a request. The future never fails; a failure is a [Reply.Unanswered].
     CompletableFuture<Reply> ask(PeerAddress address, long timeoutMs) {
         var reply = new CompletableFuture<Reply>();
         var request = GreetRequest.newBuilder().setDialled(Wire.of(address)).build();
@@ -46,25 +46,25 @@ final class Greeter {
 
                             @Override
                             public void onError(Throwable failure) {
-                                reply.complete(new Reply.Unanswered(why(failure)));
+                                reply.complete(new Reply.Unanswered(describeFailure(failure)));
                             }
 
                             @Override
                             public void onCompleted() {
-                                reply.complete(new Reply.Unanswered("empty answer"));
+                                reply.complete(new Reply.Unanswered("empty response"));
                             }
                         });
         return reply;
     }
 
-    private static String why(Throwable failure) {
+    private static String describeFailure(Throwable failure) {
         var root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
         }
         return switch (root) {
             case UnknownHostException _ -> "unknown host";
-            case ConnectTimeoutException _ -> "no answer";
+            case ConnectTimeoutException _ -> "no response";
             case ConnectException _ -> "connection refused";
             default -> {
                 var status = Status.fromThrowable(failure);
@@ -75,7 +75,7 @@ final class Greeter {
 
     private static String inWords(Status.Code code) {
         return code == Status.Code.DEADLINE_EXCEEDED
-                ? "no answer"
+                ? "no response"
                 : code.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

@@ -7,11 +7,11 @@ import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/// What a node says of itself to whoever asks.
+/// A node's description of itself, in response to a discovery request.
 ///
-/// @param nodeId what it is, or was asked to be; empty while it leaves that to the cluster
-/// @param clusterId what it belongs to, or was asked to belong to
-/// @param address under which others reach it; empty while it does not know
+/// @param nodeId its assigned or configured id; empty if the cluster is to assign one
+/// @param clusterId the cluster that it belongs to or is configured for
+/// @param address its advertised address; empty while it is unknown
 public record Greeting(
         Uuid directoryId,
         OptionalInt nodeId,
@@ -19,22 +19,22 @@ public record Greeting(
         Optional<PeerAddress> address,
         Standing standing) {
 
-    /// How far the node has come.
+    /// The node's bootstrap state.
     public sealed interface Standing {}
 
-    /// It looks for the others.
+    /// The node is still discovering the other nodes.
     ///
-    /// @param seen the directories behind all addresses that it was given, and its own; empty until
-    ///   each has answered
-    /// @param named those addresses
-    /// @param brokerOnly it takes no part in founding a cluster
+    /// @param seen the directory ids at all of its addresses, and its own; empty until every
+    ///     address has responded
+    /// @param named its configured addresses
+    /// @param brokerOnly it does not take part in bootstrapping a cluster
     public record Waiting(Set<Uuid> seen, List<PeerAddress> named, boolean brokerOnly)
             implements Standing {}
 
-    /// It belongs to a cluster.
+    /// The node belongs to a cluster.
     ///
-    /// @param members who belongs to it now; empty while the node cannot tell
-    /// @param leads whether the node leads the quorum, and thus knows best
+    /// @param members the current members; empty while the node does not know them
+    /// @param leads whether the node is the quorum leader, whose member list is authoritative
     public record Formed(Formation formation, List<Peer> members, boolean leads)
             implements Standing {}
 }

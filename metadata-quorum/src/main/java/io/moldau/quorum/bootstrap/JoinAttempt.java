@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node that was promised a place takes it: it asks the members, one after the other and until
-/// one of them has done so, to be made a member. It does that in its own time, for its part of the
-/// quorum catches up only once it is one.
+/// The second step of joining a cluster: a node that has a reserved node id asks the members in
+/// turn to add it to the quorum, until one accepts or rejects it. This runs in the background,
+/// because the node's quorum replica cannot catch up until the node is a member.
 public final class JoinAttempt implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(JoinAttempt.class);
     private static final long ANSWER_TIMEOUT_MS = 20_000;
@@ -45,8 +45,9 @@ public final class JoinAttempt implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("arrival").unstarted(this::arrive);
     }
 
-    /// @param named `cluster.join`, asked besides those that voted when the place was promised
-    /// @param refused told in one sentence that the node has no place after all
+    /// @param named the addresses in `cluster.join`, which are tried in addition to the voters at
+    ///     the time of the reservation
+    /// @param refused receives a one-sentence message if the cluster rejects the node
     public static JoinAttempt of(
             Peer self,
             boolean brokerOnly,
@@ -82,7 +83,8 @@ public final class JoinAttempt implements AutoCloseable {
                         .setFeatureLevel(ClusterImage.FEATURE_LEVEL)
                         .build();
         try {
-            // The quorum's part starts just now, and whoever asks too early is asked back in vain.
+            // The quorum replica is starting concurrently, and the leader cannot reach it until it
+            // runs.
             TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
             while (!members.isEmpty()) {
                 for (var member : members) {
@@ -110,17 +112,17 @@ public final class JoinAttempt implements AutoCloseable {
                     yield true;
                 }
                 case NOT_NOW, RESULT_NOT_SET -> {
-                    LOGGER.atDebug().addKeyValue("reason", response.getNotNow()).log("not yet in");
+                    LOGGER.atDebug().addKeyValue("reason", response.getNotNow()).log("not admitted to the cluster yet");
                     yield false;
                 }
             };
         } catch (StatusRuntimeException silent) {
-            LOGGER.atDebug().addKeyValue("member", member).setCause(silent).log("no answer");
+            LOGGER.atDebug().addKeyValue("member", member).setCause(silent).log("no response to the join request");
             return false;
         }
     }
 
-    /// Stops asking.
+    /// Stops sending join requests.
     @Override
     public void close() {
         thread.interrupt();

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 
-/// One change of who votes, on the node that leads. Kafka's errors: a voter that is one already, or
-/// is none.
+/// Performs one membership change on the quorum leader and maps the outcome to Kafka's error codes,
+/// such as `DUPLICATE_VOTER` and `VOTER_NOT_FOUND`.
 final class MemberChange {
     private MemberChange() {}
 
@@ -24,7 +24,7 @@ final class MemberChange {
             case PROMOTE -> promote(request, members, timeoutMs);
             case DEMOTE -> demote(request, members, timeoutMs);
             case REMOVE -> remove(request, members, timeoutMs);
-            case UNRECOGNIZED -> failed(Errors.INVALID_REQUEST, "The change is not known here.");
+            case UNRECOGNIZED -> failed(Errors.INVALID_REQUEST, "The membership change is not supported by this node.");
         };
     }
 
@@ -33,7 +33,7 @@ final class MemberChange {
         if (find(request, members.voters()).isPresent()) {
             return failed(
                     Errors.DUPLICATE_VOTER,
-                    "Node %s is a voter already.".formatted(request.getNodeId()));
+                    "Node %s is already a voter.".formatted(request.getNodeId()));
         }
         return find(request, members.listeners())
                 .map(peer -> await(members.promote(peer), timeoutMs))
@@ -73,7 +73,7 @@ final class MemberChange {
 
     private static ChangeMemberResponse noVoter(ChangeMemberRequest request) {
         return failed(
-                Errors.VOTER_NOT_FOUND, "Node %s is no voter.".formatted(request.getNodeId()));
+                Errors.VOTER_NOT_FOUND, "Node %s is not a voter.".formatted(request.getNodeId()));
     }
 
     private static Optional<Peer> find(ChangeMemberRequest request, List<Peer> peers) {
@@ -92,14 +92,14 @@ final class MemberChange {
         } catch (TimeoutException slow) {
             return failed(
                     Errors.REQUEST_TIMED_OUT,
-                    "The change was not done within %s s; it may still be."
+                    "The membership change did not complete within %s s; it may still complete."
                             .formatted(timeoutMs / 1000));
         } catch (ExecutionException failure) {
             return failed(
                     failure.getCause() instanceof NotLeaderException
                             ? Errors.NOT_CONTROLLER
-                            : Errors.REQUEST_TIMED_OUT, // Another change may be under way.
-                    "The change failed: %s.".formatted(failure.getCause().getMessage()));
+                            : Errors.REQUEST_TIMED_OUT, // Another change may be in progress.
+                    "The membership change failed: %s.".formatted(failure.getCause().getMessage()));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             return failed(Errors.NOT_CONTROLLER, "The leader is stopping.");

@@ -7,34 +7,35 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// Who belongs to the cluster, as a node that belongs to it knows, and how that is changed.
+/// A member's view of the cluster's membership, and the operations that change it.
 ///
-/// Changes are made on the node that leads the quorum only; elsewhere they fail.
+/// Changes succeed only on the quorum leader and fail on other nodes.
 public interface Members {
     boolean leads();
 
-    /// Where the node that leads is reached; empty while there is none, or it is not known.
+    /// Returns the quorum leader's address; empty if there is no leader or its address is unknown.
     Optional<PeerAddress> leader();
 
     List<Peer> voters();
 
     List<Peer> listeners();
 
-    /// The numbers that nodes have or had: registered ones, and those that partitions lie on.
+    /// Returns the node ids that are or were in use: those of registered nodes and those in replica
+    /// assignments.
     Set<Integer> takenNodeIds();
 
-    /// Whether the controller takes the node for alive.
+    /// Returns true if the controller considers the node alive.
     boolean isAlive(int nodeId);
 
-    /// What every node of the cluster must know.
+    /// Returns the finalized feature level, which every node must support.
     int featureLevel();
 
-    /// A member has restarted, possibly at another address.
+    /// Records that a member has restarted, possibly at another address.
     void restartedAt(Peer peer);
 
     CompletableFuture<Void> addListener(Peer peer);
 
-    /// `gone` belongs no longer and `peer` listens in its place.
+    /// Replaces a member with `peer`.
     CompletableFuture<Void> replace(Peer gone, Peer peer);
 
     CompletableFuture<Void> remove(Peer peer);
@@ -43,7 +44,7 @@ public interface Members {
 
     CompletableFuture<Void> demote(Peer peer);
 
-    /// Voters and listeners.
+    /// Returns the voters and the observers.
     default List<Peer> all() {
         return Stream.concat(voters().stream(), listeners().stream()).toList();
     }

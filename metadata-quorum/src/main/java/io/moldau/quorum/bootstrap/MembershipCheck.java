@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether a node that has a place already is still welcome to those that it is told to join. It
-/// does not wait for those that are down: after a blackout it may be the first to come back. Nor
-/// does it wait for those that hang once another one has known it.
+/// Checks at startup that a node with a stored membership still belongs to the cluster at its
+/// configured addresses. The check does not wait for nodes that are down, because after a full
+/// outage this node may be the first to restart. Once one node has confirmed the membership, it
+/// does not wait for unresponsive nodes either.
 public final class MembershipCheck {
     private static final Logger LOGGER = LoggerFactory.getLogger(MembershipCheck.class);
     private static final long PATIENCE_MS = 5_000;
 
     private MembershipCheck() {}
 
-    /// @throws BootstrapException it is of another cluster than they are, or they removed it
+    /// @throws BootstrapException if the node belongs to another cluster or has been removed
     public static void check(
             String clusterId, Uuid directoryId, List<PeerAddress> named, PeerChannels channels) {
         var greeter = new Greeter(channels);
@@ -46,9 +47,9 @@ public final class MembershipCheck {
             if (refused.getCause() instanceof BootstrapException refusal) {
                 throw refusal;
             }
-            throw new IllegalStateException("the others could not be asked", refused);
+            throw new IllegalStateException("failed to send discovery requests to the other nodes", refused);
         } catch (TimeoutException silent) {
-            LOGGER.atDebug().setCause(silent).log("some of the others are silent");
+            LOGGER.atDebug().setCause(silent).log("some nodes did not respond to the membership check");
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
@@ -61,7 +62,7 @@ public final class MembershipCheck {
         }
     }
 
-    /// Whether the answer is another node's, of a cluster that this node is a member of.
+    /// Returns true if the response comes from another node and lists this node as a member.
     private static boolean knows(Greeter.Reply reply, Uuid directoryId) {
         return reply instanceof Greeter.Reply.Answered(var other)
                 && !other.directoryId().equals(directoryId)
@@ -77,17 +78,18 @@ public final class MembershipCheck {
         if (other.clusterId().isPresent() && !other.clusterId().get().equals(clusterId)) {
             throw new BootstrapException(
                     true,
-                    "this node's data belong to cluster %s, but the node at %s belongs to cluster %s: correct cluster.join, or give this node an empty data directory"
+                    "this node's data belongs to cluster %s, but the node at %s belongs to cluster %s: correct cluster.join, or give this node an empty data directory"
                             .formatted(clusterId, address, other.clusterId().get()));
         }
-        // Only the leader knows for certain: another may not have heard yet that this node came.
+        // Only the leader's list is authoritative: a follower may not have applied this node's
+        // admission yet.
         if (other.standing() instanceof Greeting.Formed(_, var members, var leads)
                 && leads
                 && !members.isEmpty()
                 && members.stream().noneMatch(member -> member.directoryId().equals(directoryId))) {
             throw new BootstrapException(
                     false,
-                    "this node does not belong to cluster %s any more, says its leader at %s: give this node an empty data directory to join again"
+                    "this node is no longer a member of cluster %s, according to its leader at %s: give this node an empty data directory to join again"
                             .formatted(clusterId, address));
         }
     }

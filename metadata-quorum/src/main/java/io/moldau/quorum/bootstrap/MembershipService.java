@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers the other nodes: who this one is, whether they may join, who is to vote.
+/// The gRPC service for discovery, join and membership change requests.
 ///
-/// Its handlers may wait, so they must not run on the event loop.
+/// Its handlers may block, so they must not run on the event loop.
 public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private static final Logger LOGGER = LoggerFactory.getLogger(MembershipService.class);
     private static final long CHANGE_TIMEOUT_MS = 15_000;
@@ -40,25 +40,25 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private volatile Function<Optional<PeerAddress>, Greeting> greeter;
     private volatile @Nullable Belonging belonging;
 
-    /// What the node answers with once its part of the quorum runs.
+    /// The state that the service needs once the node's quorum replica is running.
     ///
-    /// @param onFirstGuest runs before the first other node is admitted: a cluster of one writes
-    ///   down that it will be one of several
+    /// @param onFirstGuest runs before another node is admitted, so that a single-node cluster
+    ///     first persists its membership
     public record Belonging(Formation formation, Members members, Runnable onFirstGuest) {}
 
-    /// @param greeter gives what the node says of itself; it is told under which name it was called
+    /// @param greeter returns the node's discovery response, given the address that the client used
     public MembershipService(
             PeerChannels channels, Function<Optional<PeerAddress>, Greeting> greeter) {
         this.channels = channels;
         this.greeter = greeter;
     }
 
-    /// From now on the node says this of itself.
+    /// Replaces the source of the node's discovery response.
     public void greetWith(Function<Optional<PeerAddress>, Greeting> newGreeter) {
         greeter = newGreeter;
     }
 
-    /// From now on others may join through this node.
+    /// Starts accepting join requests.
     public void open(Belonging to) {
         belonging = to;
     }
@@ -90,15 +90,15 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private JoinResponse passOn(JoinRequest request, Members members) {
         var leader = members.leader();
         if (request.getPassedOn() || leader.isEmpty()) {
-            return notNow("the cluster elects a leader");
+            return notNow("a quorum leader election is in progress");
         }
         try {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
                     .withDeadlineAfter(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .joinCluster(request.toBuilder().setPassedOn(true).build());
         } catch (StatusRuntimeException gone) {
-            LOGGER.atDebug().setCause(gone).log("leader does not answer");
-            return notNow("the leader at %s does not answer".formatted(leader.get()));
+            LOGGER.atDebug().setCause(gone).log("quorum leader did not respond");
+            return notNow("the quorum leader at %s did not respond".formatted(leader.get()));
         }
     }
 
@@ -115,7 +115,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         var clusterId = here.formation().clusterId();
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
             return refused(
-                    "this node belongs to cluster %s, but the one that it asked to cluster %s: correct cluster.join, or give this node an empty data directory"
+                    "this node belongs to cluster %s, but the node that it contacted belongs to cluster %s: correct cluster.join, or give this node an empty data directory"
                             .formatted(request.getClusterId(), clusterId));
         }
         int known = Math.max(1, request.getFeatureLevel());
@@ -164,7 +164,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                         .addKeyValue("nodeId", peer.nodeId())
                         .addKeyValue("goneDirectory", gone.directoryId())
                         .addKeyValue("directory", peer.directoryId())
-                        .log("a node comes back without its disk");
+                        .log("node is rejoining with a new metadata directory");
                 yield done(members.replace(gone, peer), "replace", peer, here);
             }
             case Admission.Decision.Refuse(var sentence) -> refused(sentence);
@@ -180,10 +180,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                     .addKeyValue("nodeId", peer.nodeId())
                     .addKeyValue("address", peer.address())
                     .addKeyValue("directory", peer.directoryId())
-                    .log(what + " node");
+                    .log("membership change completed: " + what + " node");
             return admitted(peer, here);
         } catch (ExecutionException | TimeoutException failed) {
-            // It asks again, so this is no failure yet.
+            // The node retries, so this is not a failure yet.
             LOGGER.atInfo()
                     .addKeyValue("nodeId", peer.nodeId())
                     .addKeyValue("address", peer.address())
@@ -234,18 +234,19 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         answer.onCompleted();
     }
 
-    /// A change of one member's part.
+    /// A change of one member's role.
     public enum Change {
-        /// From listener to voter.
+        /// From observer to voter.
         PROMOTE,
-        /// From voter to listener.
+        /// From voter to observer.
         DEMOTE,
         REMOVE
     }
 
-    /// Changes a member's part, on this node or, where another one leads, there. Waits for it.
+    /// Changes a member's role and waits for the result. The request is forwarded if another node
+    /// is the leader.
     ///
-    /// @param directoryId empty for the node whatever its directory
+    /// @param directoryId empty to match the node regardless of its directory id
     public ChangeMemberResponse change(Change change, int nodeId, Optional<Uuid> directoryId) {
         var here = belonging;
         if (here == null) {
@@ -288,7 +289,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private ChangeMemberResponse passOn(ChangeMemberRequest request, Members members) {
         var leader = members.leader();
         if (request.getPassedOn() || leader.isEmpty()) {
-            return failed(Errors.NOT_CONTROLLER, "The cluster elects a leader; ask again.");
+            return failed(Errors.NOT_CONTROLLER, "A quorum leader election is in progress; retry the request.");
         }
         try {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
@@ -297,7 +298,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         } catch (StatusRuntimeException gone) {
             return failed(
                     Errors.NOT_CONTROLLER,
-                    "The leader at %s does not answer (%s)."
+                    "The quorum leader at %s did not respond (%s)."
                             .formatted(leader.get(), gone.getStatus().getCode()));
         }
     }

@@ -3,8 +3,8 @@ package io.moldau.quorum.bootstrap;
 import io.moldau.peer.PeerAddress;
 import org.apache.kafka.common.Uuid;
 
-/// A node among the members of a cluster.
+/// A member of a cluster and its inter-node address.
 ///
-/// @param directoryId names its metadata directory: a node whose disk was lost comes back as
-///   another
+/// @param directoryId identifies its metadata directory: a node that lost its disk rejoins as a
+///     different member
 public record Peer(int nodeId, Uuid directoryId, PeerAddress address) {}

@@ -7,9 +7,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
-/// Numbers that nodes were promised before they became members, so that two that join at once do
-/// not get the same one. The oldest promises are forgotten: whoever does not come in a hurry is
-/// given another number.
+/// Node ids that are reserved for joining nodes, so that two concurrent joins do not get the same
+/// id. The oldest reservations are evicted, so a node that delays its join may get another id.
 final class Reservations {
     private static final int PROMISES_MAX = 100;
 
@@ -24,7 +23,8 @@ final class Reservations {
         return peer;
     }
 
-    /// The node has come: from now on it is a member, and its number its own for as long as it is.
+    /// Releases the reservation of a node that has become a member. Its membership protects the id
+    /// from then on.
     synchronized void redeem(Uuid directoryId) {
         promised.remove(directoryId);
     }
@@ -33,7 +33,7 @@ final class Reservations {
         return Optional.ofNullable(promised.get(directoryId)).map(Peer::nodeId);
     }
 
-    /// The newest node that was promised the number.
+    /// Returns the node that reserved the id most recently.
     synchronized Optional<Peer> holder(int nodeId) {
         return promised.values().stream()
                 .filter(peer -> peer.nodeId() == nodeId)

@@ -19,22 +19,25 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// What a node remembers of its cluster: `membership.properties` in its metadata directory. It is
-/// there before the node answers anyone, so that nobody counts on a node which forgets who it is.
+/// The contents of `membership.properties` in the metadata directory. The file is written before
+/// the node reports its membership to any other node, so that a crash cannot undo a membership that
+/// others rely on.
 ///
-/// A cluster of one that nobody joined needs none: the quorum's own file says enough.
+/// A single-node cluster that no node has joined needs no such file: `quorum.properties` is
+/// sufficient.
 ///
-/// @param place empty until the node belongs somewhere
+/// @param place empty until the node belongs to a cluster
 public record StoredMembership(Uuid directoryId, Optional<Place> place) {
     private static final String FILE = "membership.properties";
     private static final int PEER_PARTS = 3;
     private static final int PEER_PORT = 9094;
 
-    /// The node's place in its cluster.
+    /// The node's membership in its cluster.
     ///
-    /// @param formation what the cluster began with
-    /// @param voters who voted when this node came; of use only until the quorum's own log tells
-    /// @param address under which others reach this node
+    /// @param formation the cluster id and the initial voters
+    /// @param voters the voters when this node joined; used only until the quorum's log has a
+    ///     configuration
+    /// @param address this node's advertised address
     public record Place(int nodeId, Formation formation, List<Peer> voters, PeerAddress address) {
         public Place {
             voters = List.copyOf(voters);
@@ -45,14 +48,14 @@ public record StoredMembership(Uuid directoryId, Optional<Place> place) {
         }
     }
 
-    /// Reads what `directory` remembers; empty for one that no cluster was ever looked for with.
+    /// Reads the file in `directory`; empty if there is none.
     ///
-    /// @throws IllegalStateException the file is damaged; the message is for the operator
+    /// @throws IllegalStateException if the file is corrupt; the message is for the operator
     public static Optional<StoredMembership> read(Path directory) {
         var file = directory.resolve(FILE);
         try {
             if (!Files.exists(file) || Files.size(file) == 0) {
-                return Optional.empty(); // Empty: the power failed while it was first written.
+                return Optional.empty(); // The file is empty if the power failed during its first write.
             }
             var properties = new Properties();
             properties.load(new StringReader(Files.readString(file)));
@@ -61,16 +64,16 @@ public record StoredMembership(Uuid directoryId, Optional<Place> place) {
             throw new UncheckedIOException(file + " cannot be read", unreadable);
         } catch (IllegalArgumentException damaged) {
             throw new IllegalStateException(
-                    "%s is damaged (%s): restore it, or give the node an empty data directory"
+                    "%s is corrupt (%s): restore it, or give the node an empty data directory"
                             .formatted(file, damaged.getMessage()),
                     damaged);
         }
     }
 
-    /// What `directory` remembers, or the memory of a node that belongs nowhere.
+    /// Reads the file in `directory`, or returns an instance without a membership if there is none.
     ///
-    /// @param directoryId as the quorum drew it for this directory
-    /// @throws IllegalStateException the file is damaged, or another directory's
+    /// @param directoryId the id that the quorum generated for this directory
+    /// @throws IllegalStateException if the file is corrupt or belongs to another directory
     public static StoredMembership of(Path directory, Uuid directoryId) {
         var known = read(directory);
         if (known.isPresent() && !known.get().directoryId().equals(directoryId)) {
@@ -85,7 +88,7 @@ public record StoredMembership(Uuid directoryId, Optional<Place> place) {
         return new StoredMembership(directoryId, Optional.of(place));
     }
 
-    /// When this returns it is on the disk, whole.
+    /// Writes the file atomically and durably.
     public void write(Path directory) {
         try {
             Files.createDirectories(directory);
@@ -108,7 +111,7 @@ public record StoredMembership(Uuid directoryId, Optional<Place> place) {
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(
-                    "what this node knows of its cluster cannot be written to " + directory,
+                    "cannot write the cluster membership to " + directory,
                     failed);
         }
     }
@@ -162,7 +165,7 @@ public record StoredMembership(Uuid directoryId, Optional<Place> place) {
     private static Peer peer(String text) {
         var parts = text.split("@", PEER_PARTS);
         if (parts.length != PEER_PARTS) {
-            throw new IllegalArgumentException(text + " is no node");
+            throw new IllegalArgumentException(text + " is not a valid member");
         }
         return new Peer(
                 Integer.parseInt(parts[0]),

@@ -2,24 +2,25 @@ package io.moldau.quorum.bootstrap;
 
 import io.moldau.peer.PeerAddress;
 
-/// What a node knows about its cluster after an answer.
+/// The state of cluster discovery after a response.
 public sealed interface Verdict {
-    /// Nothing is decided yet.
+    /// Discovery must continue.
     ///
-    /// @param why what it waits for, in a sentence for the operator
+    /// @param why what the node is waiting for, as a message for the operator
     record KeepAsking(String why) implements Verdict {}
 
-    /// This node founds the cluster: it writes the formation down, and then tells the others.
+    /// This node bootstraps the cluster. It persists the initial membership before it reports it to
+    /// the other nodes.
     record Found(Formation formation) implements Verdict {}
 
-    /// Another node founded the cluster, and this one votes in it.
+    /// Another node bootstrapped the cluster, and this node is one of its initial voters.
     record Belong(Formation formation, Peer self) implements Verdict {}
 
-    /// There is a cluster, and this node has no place in it yet.
+    /// A cluster exists, and this node must request to join it.
     record Join(String clusterId, PeerAddress via) implements Verdict {}
 
-    /// It cannot belong to what it was told to join.
+    /// The node cannot join the configured cluster.
     ///
-    /// @param otherCluster whether its data, or its settings, are of another cluster
+    /// @param otherCluster whether its data or configuration belongs to another cluster
     record Refuse(boolean otherCluster, String sentence) implements Verdict {}
 }

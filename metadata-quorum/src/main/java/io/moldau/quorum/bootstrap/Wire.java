@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
-/// What nodes say to each other, to and from its contract.
+/// Converts discovery and membership types to and from their Protobuf messages.
 final class Wire {
     private Wire() {}
 

@@ -1,10 +1,10 @@
-/// How nodes become a cluster without a step: who is out there, is there a cluster already, and if
-/// not, which of us founds it.
+/// Forms a cluster without a manual format step: nodes discover each other, join an existing
+/// cluster, or agree on the node that bootstraps a new one.
 ///
-/// What lives here: [ClusterDiscovery][io.moldau.quorum.bootstrap.ClusterDiscovery], a pure core
-/// that turns answers into a verdict; the calls around it; what a node remembers of it all. What it
-/// may touch: the ports between nodes and the quorum's members. Who calls it: the node's wiring,
-/// before and after its part of the quorum starts.
+/// [ClusterDiscovery][io.moldau.quorum.bootstrap.ClusterDiscovery] is a pure state machine that
+/// turns discovery responses into a result. The other classes make the gRPC calls, admit new
+/// members and persist the membership. The node uses this package before and after it starts its
+/// quorum replica.
 @NullMarked
 package io.moldau.quorum.bootstrap;
 

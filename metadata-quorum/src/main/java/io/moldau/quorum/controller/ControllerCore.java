@@ -14,13 +14,14 @@ import io.moldau.quorum.controller.ControllerEvent.Tick;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One node's time as controller: an event goes in, effects come out.
+/// The controller's state machine for one period of leadership: it takes events and returns
+/// effects.
 ///
-/// Begins with [Elected] and is thrown away when another node leads. It knows no more than the
-/// image but who is alive; whatever was under way when it ends is done again by its successor, and
-/// the decisions stand that twice.
+/// An instance starts with [Elected] and is discarded when another node becomes the leader. Its
+/// only state beyond the image is node liveness. The next controller repeats any operation that was
+/// in flight, which is safe because the commands are idempotent.
 ///
-/// Not for several threads at a time.
+/// Not thread-safe.
 public final class ControllerCore {
     private final Requests requests = new Requests();
     private final Liveness liveness;
@@ -30,7 +31,7 @@ public final class ControllerCore {
     private final FeatureKeeping features;
     private ClusterImage image = ClusterImage.empty();
 
-    /// @param nodeId of the node that leads: it does not fence itself
+    /// @param nodeId the controller's own node id; it never fences itself
     public ControllerCore(int nodeId, ControllerSettings settings) {
         liveness = new Liveness(nodeId, settings, requests);
         balance = new LeaderBalance(nodeId, settings, requests);
@@ -39,7 +40,7 @@ public final class ControllerCore {
         features = new FeatureKeeping(settings, requests);
     }
 
-    /// Takes one step. The caller carries out the effects in their order.
+    /// Handles one event. The caller performs the effects in order.
     public List<ControllerEffect> step(ControllerEvent event, long nowMs) {
         var effects = new ArrayList<ControllerEffect>();
         switch (event) {
@@ -75,13 +76,14 @@ public final class ControllerCore {
         return effects;
     }
 
-    /// The index up to which the clients of every living node see the metadata: a node that is
-    /// fenced, or has no session, sends no client anywhere.
+    /// Returns the highest index that is visible to the clients of every live node. Nodes that are
+    /// fenced or have no session are ignored, because they do not direct clients to partition
+    /// leaders.
     public long visibleIndex() {
         return liveness.visibleIndex();
     }
 
-    /// True if the node has a session and its life is the one that the image knows.
+    /// Returns true if the node has a session for the incarnation that is registered in the image.
     public boolean lives(int nodeId) {
         return liveness.lives(nodeId);
     }

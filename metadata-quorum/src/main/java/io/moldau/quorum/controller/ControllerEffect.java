@@ -4,35 +4,37 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.NodeAddress;
 import io.moldau.quorum.controller.ControllerEvent.Member;
 
-/// What the controller wants done, in this order. Nothing here waits.
+/// An action that the controller requests. The caller performs the actions in order, without
+/// blocking.
 public sealed interface ControllerEffect {
-    /// Have `command` decided, by this node as leader only, and bring back
-    /// [ControllerEvent.Decided] with the same id.
+    /// Submit `command`, only while this node is the leader, and report [ControllerEvent.Decided]
+    /// with the same id.
     record Submit(long id, MetadataCommand command) implements ControllerEffect {}
 
-    /// Dial the node anew, `afterMs` from now, and bring back [ControllerEvent.Probed] with the
-    /// same id.
+    /// Probe the node's port after `afterMs`, and report [ControllerEvent.Probed] with the same id.
     record Probe(long id, int nodeId, NodeAddress address, long afterMs)
             implements ControllerEffect {}
 
-    /// End a session from this side.
+    /// Close a session from the controller's side.
     record CloseSession(long session, Reason reason) implements ControllerEffect {}
 
-    /// Tell a node that wants to stop how many of its partitions still wait for another leader.
+    /// Report to a node in controlled shutdown how many of its partitions still need another
+    /// leader.
     record ShutdownProgress(long session, int waiting) implements ControllerEffect {}
 
-    /// Make a listener a voter; [ControllerEvent.MembershipChanged] ends it.
+    /// Make an observer a voter, and report [ControllerEvent.MembershipChanged] when the change
+    /// ends.
     record Promote(Member member) implements ControllerEffect {}
 
-    /// End a membership; [ControllerEvent.MembershipChanged] ends it.
+    /// Remove a member, and report [ControllerEvent.MembershipChanged] when the change ends.
     record Remove(Member member) implements ControllerEffect {}
 
     enum Reason {
-        /// The cluster does not know this life of the node: it has to register.
+        /// This incarnation of the node is not registered.
         UNKNOWN_NODE,
-        /// Another session of the same node, or a later life of it, has taken its place.
+        /// A newer session or incarnation of the node has replaced this one.
         REPLACED,
-        /// Nothing was heard for a session time-out.
+        /// No heartbeat arrived within the session timeout.
         SILENT
     }
 }

@@ -6,60 +6,65 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// What the controller hears. Events of one controller come one after the other.
+/// An input to the controller. Each controller handles its events sequentially.
 public sealed interface ControllerEvent {
-    /// This node leads the quorum and has applied all of earlier terms. The first event, once.
+    /// This node is the quorum leader and has applied all entries of earlier terms. This is always
+    /// the first event, and occurs once.
     record Elected(ClusterImage image, Membership membership) implements ControllerEvent {}
 
     /// The image has changed.
     record ImageChanged(ClusterImage image) implements ControllerEvent {}
 
-    /// A node has opened a session; `session` is the host's number for it, never used again. It may
-    /// be ahead of the image here, and is judged once the image knows the node's epoch.
+    /// A node has opened a session; `session` is a unique id that the host assigns. The node epoch
+    /// may be ahead of the controller's image, in which case the session is validated once the
+    /// image has it.
     record SessionOpened(long session, int nodeId, Uuid incarnation, long nodeEpoch)
             implements ControllerEvent {}
 
-    /// A session broke, or the node hung up. Late news of a session that was replaced does nothing.
+    /// A session's connection failed, or the node closed it. The event is ignored if the session
+    /// has been replaced.
     record SessionBroken(long session) implements ControllerEvent {}
 
-    /// A node lives. Has to be passed on even while nothing changes: silence is what fences.
+    /// A node's heartbeat. It must be delivered even if its values are unchanged, because a node
+    /// without heartbeats is fenced.
     ///
-    /// @param appliedIndex log entries that the node has applied
-    /// @param visibleIndex up to which its clients see the metadata: equal to `appliedIndex`
-    ///   whenever its partitions have nothing left to follow
+    /// @param appliedIndex the index up to which the node has applied the log
+    /// @param visibleIndex the index up to which the node's clients see the metadata; it equals
+    ///     `appliedIndex` once the node's partitions have applied all changes
     record Beat(long session, long appliedIndex, long visibleIndex, boolean wantsShutdown)
             implements ControllerEvent {}
 
-    /// Answer to [ControllerEffect.Probe].
+    /// The result of a [ControllerEffect.Probe].
     record Probed(long id, Answer answer) implements ControllerEvent {}
 
-    /// Answer to [ControllerEffect.Submit]; `null` if it cannot be known what became of it.
+    /// The result of a [ControllerEffect.Submit]. The outcome is `null` if it is unknown.
     record Decided(long id, @Nullable Outcome outcome) implements ControllerEvent {}
 
-    /// Who votes has changed, or a change that was asked for has ended, well or not.
+    /// The quorum membership has changed, or a requested change has succeeded or failed.
     record MembershipChanged(Membership membership) implements ControllerEvent {}
 
-    /// The settings that the nodes have in common changed after the election.
+    /// The cluster-wide settings changed after the election.
     record SettingsChanged(ControllerSettings settings) implements ControllerEvent {}
 
-    /// Time has passed. Comes several times within a session time-out.
+    /// A timer event, which occurs several times per session timeout.
     record Tick() implements ControllerEvent {}
 
-    /// What dialling a node came to.
+    /// The result of a connection attempt to a node's inter-node port.
     enum Answer {
-        /// Somebody listens there.
+        /// A process is listening on the port.
         ANSWERED,
-        /// The machine says that nobody does: the process is gone.
+        /// The host refused the connection: the process has terminated.
         REFUSED,
-        /// No word in time.
+        /// No response within the timeout.
         SILENT
     }
 
-    /// Who belongs to the quorum.
+    /// The voters and observers of the quorum.
     record Membership(List<Member> voters, List<Member> listeners) {
         public static final Membership NONE = new Membership(List.of(), List.of());
     }
 
-    /// @param directoryId of its metadata directory: with another disk it is another member
+    /// @param directoryId the id of its metadata directory: a node with a new disk is a different
+    ///     member
     record Member(int nodeId, Uuid directoryId) {}
 }

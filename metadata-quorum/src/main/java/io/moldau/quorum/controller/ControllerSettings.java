@@ -1,18 +1,21 @@
 package io.moldau.quorum.controller;
 
-/// When the controller does what.
+/// The controller's timeouts and policies.
 ///
-/// @param sessionTimeoutMs `broker.session.timeout.ms`: silence after which a node counts as gone
-/// @param breakGraceMs after a session broke while somebody listens at the node's address, how long
-///   the node may take to open another one
-/// @param replaceVoterAfterMs `quorum.voter.replace.after.ms`: how long a voter may be away
+/// @param sessionTimeoutMs `broker.session.timeout.ms`: the time without heartbeats after which a
+///     node is fenced
+/// @param breakGraceMs how long a node may take to open a new session after its session has failed,
+///     if its port still accepts connections
+/// @param replaceVoterAfterMs `quorum.voter.replace.after.ms`: how long a voter may be offline
+///     before it is replaced
 /// @param autoRebalance `auto.leader.rebalance.enable`
 /// @param rebalanceIntervalMs `leader.imbalance.check.interval.seconds`
-/// @param offsetsReplicationFactor `offsets.topic.replication.factor`: what `__consumer_offsets`
-///   grows to as nodes come
-/// @param transactionsReplicationFactor `transaction.state.log.replication.factor`, likewise
-/// @param finalizeAfterMs `cluster.upgrade.finalize.after.ms`: how long all nodes must have known a
-///   feature level before it becomes the cluster's; -1 leaves that to an operator
+/// @param offsetsReplicationFactor `offsets.topic.replication.factor`: the target for
+///     `__consumer_offsets` as nodes join
+/// @param transactionsReplicationFactor `transaction.state.log.replication.factor`: the target for
+///     `__transaction_state`
+/// @param finalizeAfterMs `cluster.upgrade.finalize.after.ms`: how long all nodes must have
+///     supported a feature level before it is finalized; -1 leaves finalization to an operator
 public record ControllerSettings(
         long sessionTimeoutMs,
         long breakGraceMs,

@@ -9,13 +9,14 @@ import io.moldau.quorum.controller.ControllerEvent.Membership;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Takes the cluster to a higher feature level once all its nodes have known that for so long that
-/// nobody will go back to the version before; a cluster that has had no other version at once.
+/// Finalizes a higher feature level once all nodes have supported it for so long that a downgrade
+/// is no longer expected. A new cluster is finalized immediately.
 final class FeatureKeeping {
     private static final Object SUBJECT = "feature level";
     private static final int NONE = -1;
 
-    /// Every node knows it, and some know no command that requires one.
+    /// Every node supports this level, and the oldest nodes cannot decode the command that requires
+    /// a level.
     private static final int FIRST_LEVEL = 1;
 
     private final ControllerSettings settings;
@@ -59,7 +60,8 @@ final class FeatureKeeping {
         }
     }
 
-    /// The highest level that all know: those that belong to the quorum have said so too.
+    /// Returns the highest level that all nodes support, provided that every quorum member has
+    /// registered.
     private int possible(ClusterImage image) {
         boolean allRegistered =
                 Stream.concat(membership.voters().stream(), membership.listeners().stream())

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.internals.Topic;
 
-/// Gives the internal topics more replicas as nodes join: on the first node of a cluster they began
-/// with one, and no one would think of growing them by hand.
+/// Increases the replication factor of the internal topics as nodes join. A cluster that starts
+/// with one node creates them with one replica, and operators are unlikely to reassign them
+/// manually.
 final class InternalTopics {
     private final ControllerSettings settings;
     private final Requests requests;
@@ -29,7 +30,7 @@ final class InternalTopics {
         replicationFactors = replicationFactors(settings);
     }
 
-    /// The brokers decide the replication factors, and may register after the controller's
+    /// The brokers determine the replication factors, and may register after the controller's
     /// election.
     void onSettingsChanged(ControllerSettings changed) {
         replicationFactors = replicationFactors(changed);
@@ -43,8 +44,8 @@ final class InternalTopics {
                 settings.transactionsReplicationFactor());
     }
 
-    /// Waits until no node has come or gone for a while: several that join together share the
-    /// replicas.
+    /// Waits until the set of live brokers has been stable for a session timeout, so that the new
+    /// replicas are spread over all nodes that join together.
     void tick(ClusterImage image, long nowMs, List<ControllerEffect> effects) {
         var living = living(image);
         if (!living.equals(settled)) {

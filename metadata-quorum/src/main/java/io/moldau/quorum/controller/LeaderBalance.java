@@ -14,15 +14,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
-/// Lets the preferred replicas lead again where others do: from time to time, and once when a whole
-/// cluster has just started.
+/// Runs preferred leader elections periodically, and once after the whole cluster has started.
 ///
-/// Then one node may lead all there is: whoever stopped last. Nobody has much to lose by another
-/// move yet.
+/// After a full restart the node that stopped last may lead all partitions. Moving leaders at that
+/// time disturbs few clients.
 final class LeaderBalance {
     private static final Object SUBJECT = "preferred leaders";
 
-    /// A cluster that takes longer to start waits for the next check.
+    /// A cluster that takes longer to start is balanced at the next periodic check.
     private static final long START_MS = 60_000;
 
     private final int self;
@@ -46,7 +45,7 @@ final class LeaderBalance {
         nextCheckMs = nowMs + settings.rebalanceIntervalMs();
     }
 
-    /// @param lives whether the present life of a node has a session
+    /// @param lives tests whether a node's current incarnation has a session
     void tick(ClusterImage image, IntPredicate lives, long nowMs, List<ControllerEffect> effects) {
         if (!settings.autoRebalance()) {
             return;
@@ -63,8 +62,9 @@ final class LeaderBalance {
         }
     }
 
-    /// All other nodes have come since this one became the controller, for a while no one has come
-    /// or gone, and the replicas are in sync.
+    /// Returns true if all other live nodes registered after this node became the controller, the
+    /// set of live nodes has been stable for a session timeout, and the preferred replicas are in
+    /// sync.
     private boolean hasJustStarted(ClusterImage image, IntPredicate lives, long nowMs) {
         if (nowMs >= startUntilMs) {
             return false;
@@ -73,7 +73,7 @@ final class LeaderBalance {
         for (var node : image.nodes().values()) {
             if (node.id() != self && lives.test(node.id())) {
                 if (!isNewcomer(node)) {
-                    startUntilMs = nowMs; // The cluster was there before.
+                    startUntilMs = nowMs; // The cluster was already running.
                     return false;
                 }
                 living.add(node.id());

@@ -22,12 +22,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Who lives. A node that may lead has either a session or a deadline; when that passes it is
-/// fenced.
+/// Tracks node sessions and fences and unfences nodes, like Kafka's `BrokerHeartbeatManager`. Every
+/// unfenced node except the controller has either a session or a deadline, and is fenced when the
+/// deadline passes.
 ///
-/// A deadline is made as soon as a session is missed, and shortened by what dialling the node
-/// tells. It stands until the image shows the node fenced, or a session is there: so a command that
-/// got lost is sent again.
+/// A deadline is set as soon as a node has no session, and a probe of the node's port may shorten
+/// it. The deadline remains until the image shows the node as fenced or the node has a session, so
+/// a lost command is submitted again.
 final class Liveness {
     private static final long REDIAL_MS = 25;
 
@@ -39,7 +40,8 @@ final class Liveness {
         private long visibleIndex = -1;
         private boolean wantsShutdown;
 
-        /// What the node must have applied to count as caught up; -1 until the image knows it.
+        /// The index that the node must apply to be caught up; -1 until the image has its
+        /// registration.
         private long targetIndex = -1;
 
         private LiveSession(SessionOpened opened, long nowMs) {
@@ -56,13 +58,13 @@ final class Liveness {
         }
     }
 
-    /// @param nodeEpoch the life that is to end; a later one has nothing to do with it
+    /// @param nodeEpoch the incarnation to fence; the deadline does not apply to a later one
     private record Deadline(long nodeEpoch, long atMs) {}
 
-    /// @param broken a session broke, rather than that none has come yet
-    private record Dialled(int nodeId, long nodeEpoch, boolean broken) {}
+    /// @param sessionFailed true if a session failed, false if the node has not opened one yet
+    private record Dialled(int nodeId, long nodeEpoch, boolean sessionFailed) {}
 
-    /// Subject of commands about a node.
+    /// The key for commands about one node.
     private record AboutNode(int nodeId) {}
 
     private final int self;
@@ -81,7 +83,8 @@ final class Liveness {
         this.requests = requests;
     }
 
-    /// Nodes that were alive under the former controller may have died with it: all are dialled.
+    /// Probes all other unfenced nodes, because they may have failed together with the previous
+    /// controller.
     void elected(ClusterImage first, long nowMs, List<ControllerEffect> effects) {
         image = first;
         missNodes(nowMs);
@@ -135,7 +138,7 @@ final class Liveness {
     void broken(long session, long nowMs, List<ControllerEffect> effects) {
         var live = bySession.get(session);
         if (live == null) {
-            return; // Replaced or closed before.
+            return; // The session was already replaced or closed.
         }
         forget(live);
         var node = unfencedLifeOf(live);
@@ -145,13 +148,14 @@ final class Liveness {
         long silentAtMs = live.heardMs + settings.sessionTimeoutMs();
         deadlines.put(node.id(), new Deadline(node.nodeEpoch(), silentAtMs));
         if (node.shuttingDown()) {
-            fence(node, nowMs, effects); // As it had announced.
+            fence(node, nowMs, effects); // This completes its controlled shutdown.
         } else {
             dial(new Dialled(node.id(), node.nodeEpoch(), true), 0, effects);
         }
     }
 
-    /// The node as the image knows it, if that is the session's life of it, and may be fenced.
+    /// Returns the session's node if it may be fenced and the session belongs to its registered
+    /// incarnation.
     private @Nullable NodeImage unfencedLifeOf(LiveSession live) {
         var node = image.node(live.nodeId());
         boolean fits =
@@ -176,22 +180,22 @@ final class Liveness {
         var asked = dialled.remove(id);
         var deadline = asked == null ? null : deadlines.get(asked.nodeId());
         if (deadline == null || deadline.nodeEpoch() != asked.nodeEpoch()) {
-            return; // It has come back, or is fenced already.
+            return; // The node has reconnected or is already fenced.
         }
         long atMs =
                 switch (answer) {
                     case REFUSED -> nowMs;
                     case ANSWERED ->
-                            asked.broken()
+                            asked.sessionFailed()
                                     ? Math.min(deadline.atMs(), nowMs + settings.breakGraceMs())
                                     : deadline.atMs();
                     case SILENT -> deadline.atMs();
                 };
         deadlines.put(asked.nodeId(), new Deadline(deadline.nodeEpoch(), atMs));
         meetDeadlines(nowMs, effects);
-        // A process that is killed listens, or leaves whoever dials waiting, for as long as the
-        // system needs to clear it away.
-        boolean mayBeDying = asked.broken() || answer == Answer.SILENT;
+        // The port of a killed process keeps accepting connections, or ignores them, until the
+        // operating system has cleaned the process up.
+        boolean mayBeDying = asked.sessionFailed() || answer == Answer.SILENT;
         if (answer != Answer.REFUSED && mayBeDying && nowMs + REDIAL_MS < atMs) {
             dial(asked, REDIAL_MS, effects);
         }
@@ -212,7 +216,7 @@ final class Liveness {
     void decided(long id, @Nullable Outcome outcome, List<ControllerEffect> effects) {
         requests.ended(id);
         if (outcome != null) {
-            judgeAll(effects); // One command about a node waits for the one before.
+            judgeAll(effects); // A command about this node may have been waiting for the one that completed.
         }
     }
 
@@ -232,7 +236,8 @@ final class Liveness {
         meetDeadlines(nowMs, effects);
     }
 
-    /// Whoever has slept has heard nothing, and it is not the others' fault.
+    /// Extends all timeouts after a pause of the controller itself, during which it could not
+    /// receive heartbeats.
     private void forgiveOwnPause(long nowMs) {
         long pauseMs = lastTickMs == Long.MIN_VALUE ? 0 : nowMs - lastTickMs;
         lastTickMs = nowMs;
@@ -249,11 +254,12 @@ final class Liveness {
         }
     }
 
-    /// Asks for what a node's session and its place in the image call for together.
+    /// Compares a session with the node's registration and emits the effects that follow.
     private void judge(LiveSession live, List<ControllerEffect> effects) {
         var node = image.node(live.nodeId());
         if (node == null || node.nodeEpoch() < live.opened.nodeEpoch()) {
-            // It had registered before it came, so that whoever is not behind it must know it.
+            // A node registers before it opens a session, so an image that is not behind the node
+            // must contain the registration.
             if (live.appliedIndex >= 0 && image.appliedIndex() >= live.appliedIndex) {
                 close(live, Reason.UNKNOWN_NODE, effects);
             }
@@ -287,7 +293,7 @@ final class Liveness {
         requests.submit(new AboutNode(node.id()), command, effects);
     }
 
-    /// Gives a deadline to every node that may lead and has no session.
+    /// Sets a deadline for every unfenced node without a session, and removes obsolete deadlines.
     private void missNodes(long nowMs) {
         for (var node : image.nodes().values()) {
             var known = deadlines.get(node.id());

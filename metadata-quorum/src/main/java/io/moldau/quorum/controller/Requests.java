@@ -5,13 +5,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Commands and probes that are under way, by the number that their answer will carry.
+/// The controller's in-flight commands and probes, by the id that their completion events carry.
 final class Requests {
     private final Map<Long, Object> subjects = new HashMap<>();
     private long next = 1;
 
-    /// @param subject what the command is about: one at a time is under way for each
-    /// @return false if one is under way already
+    /// @param subject the key of the command; at most one command is in flight per key
+    /// @return false if a command with this key is already in flight
     boolean submit(Object subject, MetadataCommand command, List<ControllerEffect> effects) {
         if (isUnderWay(subject)) {
             return false;

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
-/// Keeps the quorum at three voters, or five where there are five nodes: nodes that join vote as
-/// they are needed, and one that was away for too long makes room for another.
+/// Keeps the quorum at three voters, or five if the cluster has at least five nodes. It promotes
+/// observers as needed and replaces a voter that has been offline for too long.
 ///
-/// Two nodes have one voter: two would both have to live for anything to be decided. One change at
-/// a time, and none that the living could not carry. Whose vote an operator took is not asked
-/// again.
+/// A two-node cluster has one voter, because a quorum of two needs both to commit. Changes are made
+/// one at a time, and only if the live voters are a majority afterwards. A node that an operator
+/// has demoted is not promoted again.
 final class VoterKeeping {
     private static final int VOTERS = 3;
     private static final int VOTERS_OF_MANY = 5;
@@ -41,7 +41,7 @@ final class VoterKeeping {
 
     void membership(Membership now, ClusterImage image) {
         if (!now.equals(membership)) {
-            busyUntilMs = Long.MIN_VALUE; // One that failed is tried again later.
+            busyUntilMs = Long.MIN_VALUE; // A failed change leaves the membership unchanged and is retried later.
         }
         membership = now;
         noteRegistered(image);
@@ -99,7 +99,7 @@ final class VoterKeeping {
         if (lasting < wanted(image, lasting + ready.size()) && isMajority(alive + 1, voters + 1)) {
             return Optional.of(new Promote(ready.getFirst()));
         }
-        // Fewer voters help only if an odd number is left.
+        // Removing an offline voter helps only if an odd number of voters remains.
         var removable =
                 lasting >= VOTERS && lasting % 2 == 1
                         ? gone
@@ -116,7 +116,7 @@ final class VoterKeeping {
                 .toList();
     }
 
-    /// The highest odd number that the cluster is large enough for.
+    /// Returns the target number of voters: the highest odd number that the cluster's size allows.
     private static int wanted(ClusterImage image, int possible) {
         long living = image.nodes().values().stream().filter(NodeImage::eligible).count();
         int most = Math.min(possible, living >= VOTERS_OF_MANY ? VOTERS_OF_MANY : VOTERS);
@@ -137,9 +137,9 @@ final class VoterKeeping {
                 && (nowMs - since >= settings.replaceVoterAfterMs() || isOut(voter, image));
     }
 
-    /// It will not come back: the cluster has forgotten the node, or knows it with another disk by
-    /// now. A voter that has not registered yet, be it a founding one or one that comes instead of
-    /// a lost disk, is neither, and gets the time that all get.
+    /// Returns true if the voter cannot return, because its node was unregistered or has registered
+    /// with another directory id. A voter that has not registered yet, such as an initial voter or
+    /// the replacement for a lost disk, gets the normal timeout instead.
     private boolean isOut(Member voter, ClusterImage image) {
         return registered.contains(voter) && !isRegistered(voter, image);
     }

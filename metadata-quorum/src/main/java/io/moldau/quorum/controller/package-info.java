@@ -1,11 +1,10 @@
-/// What the node that leads the quorum does for all: it knows who lives, and says when leaders are
-/// to move.
+/// The active controller's logic, which runs on the quorum leader: it tracks node liveness and
+/// determines when to fence nodes, move partition leaders and change voters.
 ///
-/// What lives here: [ControllerCore][io.moldau.quorum.controller.ControllerCore], a pure core that
-/// takes an event and the time and gives effects. What is decided about a partition is not here but
-/// in `metadata`, the same on every node; here is decided only when to ask for it. What it may
-/// touch: the metadata image and its commands; no clock, no thread, no I/O. Who calls it: the
-/// sessions' host, one instance for each time that a node leads, and the simulator.
+/// [ControllerCore][io.moldau.quorum.controller.ControllerCore] is a pure state machine that takes
+/// an event and the time and returns effects. It uses no clock, thread or I/O, so the simulator
+/// runs it too. It only chooses when to submit a command; the `metadata` package computes the
+/// command's result identically on every node.
 @NullMarked
 package io.moldau.quorum.controller;
 

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The controller of the cluster while this node leads the quorum, and nothing otherwise: hands
-/// what happens to [ControllerCore] and carries out what that says.
+/// Runs the cluster's controller while this node is the quorum leader: passes events to
+/// [ControllerCore] and performs its effects. It is inactive on other nodes.
 ///
-/// All state belongs to one thread, which exists from the first time on that this node leads.
+/// All state is confined to one thread, which is started on first use.
 public final class Controller implements SessionHost, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Controller.class);
     private static final long PROBE_MS = 500;
@@ -63,7 +63,7 @@ public final class Controller implements SessionHost, AutoCloseable {
     private ControllerSettings applied = ControllerSettings.DEFAULTS;
     private ClusterImage seen = ClusterImage.empty();
 
-    /// The host's end of one session.
+    /// The controller's side of one session.
     private final class Visit implements Handle {
         private final long number;
         private final int visitor;
@@ -96,7 +96,7 @@ public final class Controller implements SessionHost, AutoCloseable {
             run(() -> {
                 if (visits.remove(number) != null) {
                     step(new ControllerEvent.SessionBroken(number));
-                    LOGGER.atInfo().addKeyValue("node", visitor).log("a node's session ended");
+                    LOGGER.atInfo().addKeyValue("node", visitor).log("node session ended");
                 }
             });
         }
@@ -115,9 +115,9 @@ public final class Controller implements SessionHost, AutoCloseable {
         this.settings = settings;
     }
 
-    /// Follows the quorum's leadership from now on.
+    /// Creates a controller that becomes active whenever this node is the quorum leader.
     ///
-    /// @param channels asked for when there are other nodes to dial
+    /// @param channels called only when another node must be probed
     /// @param settings read repeatedly while this node is the controller
     public static Controller open(
             MetadataQuorum quorum,
@@ -180,7 +180,7 @@ public final class Controller implements SessionHost, AutoCloseable {
         return waiter.visible.completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS);
     }
 
-    // ---- on the controller's thread ----
+    // ---- Controller thread ----
 
     private void run(Runnable task) {
         try {
@@ -217,7 +217,7 @@ public final class Controller implements SessionHost, AutoCloseable {
     }
 
     private void end() {
-        LOGGER.atInfo().log("this node is the controller no longer");
+        LOGGER.atInfo().log("this node is no longer the controller");
         core = null;
         if (ticking != null) {
             ticking.cancel(false);
@@ -245,15 +245,15 @@ public final class Controller implements SessionHost, AutoCloseable {
     private void step(ControllerEvent event) {
         var leading = core;
         if (leading == null) {
-            return; // Late news of a leadership that has ended.
+            return; // A late event from a leadership that has ended.
         }
         long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         leading.step(event, nowMs).forEach(effect -> carryOut(effect, leading));
         answerWaiters();
     }
 
-    /// Brings an answer back, unless whoever asked is no more: its numbers mean nothing to the
-    /// next.
+    /// Delivers a completion event unless its controller has been replaced, because request ids are
+    /// valid only within one controller.
     private void back(ControllerCore asker, ControllerEvent answer) {
         run(() -> {
             if (isCurrent(asker)) {
@@ -270,7 +270,7 @@ public final class Controller implements SessionHost, AutoCloseable {
     private void carryOut(ControllerEffect effect, ControllerCore asker) {
         switch (effect) {
             case Submit(long id, var command) -> {
-                LOGGER.atDebug().addKeyValue("command", command).log("controller submits");
+                LOGGER.atDebug().addKeyValue("command", command).log("submitting a controller command");
                 var _ =
                         quorum.submit(command)
                                 .whenComplete((outcome, _) ->
@@ -303,7 +303,7 @@ public final class Controller implements SessionHost, AutoCloseable {
             later(() -> dial(now, asker), probe.afterMs());
             return;
         }
-        LOGGER.atDebug().addKeyValue("node", probe.nodeId()).log("dialling a node that is away");
+        LOGGER.atDebug().addKeyValue("node", probe.nodeId()).log("probing a node that has no session");
         var address = new PeerAddress(probe.address().host(), probe.address().port());
         var _ =
                 channels.get()
@@ -346,7 +346,7 @@ public final class Controller implements SessionHost, AutoCloseable {
                         }));
     }
 
-    /// The member with what the quorum knows of it, its address for one.
+    /// Returns the quorum's record of the member, which includes its address.
     private io.moldau.quorum.Member full(Member member) {
         var all = new ArrayList<>(quorum.membership().voters());
         all.addAll(quorum.membership().listeners());
@@ -385,7 +385,7 @@ public final class Controller implements SessionHost, AutoCloseable {
         });
     }
 
-    /// Ends every session.
+    /// Closes all sessions.
     @Override
     public void close() {
         leads = false;

@@ -5,7 +5,8 @@ import io.moldau.metadata.NodeImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the controller's log what became of nodes, for the operator who asks what happened.
+/// Logs node registration, fencing and shutdown on the controller, for operators who investigate an
+/// incident.
 final class NodeNews {
     private static final Logger LOGGER = LoggerFactory.getLogger(Controller.class);
 
@@ -21,9 +22,9 @@ final class NodeNews {
             if (wasAlive && node.fenced()) {
                 tell(node, "node fenced");
             } else if (!wasAlive && !node.fenced()) {
-                tell(node, "node is back");
+                tell(node, "node unfenced");
             } else if (known != null && node.shuttingDown() && !known.shuttingDown()) {
-                tell(node, "node is about to stop");
+                tell(node, "node started controlled shutdown");
             }
         }
         for (var node : before.nodes().values()) {

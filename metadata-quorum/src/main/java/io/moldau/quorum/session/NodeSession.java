@@ -26,14 +26,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's place in the cluster: registers it, and keeps a session with whichever node leads
-/// the quorum for as long as it lives.
+/// Registers this node and keeps a session with the current quorum leader for as long as the node
+/// runs, like Kafka's `BrokerLifecycleManager`.
 ///
-/// A session that breaks tells each end that the other may be dead. Here that means: the node's
-/// address is dialled anew, and where nobody listens any more this node stands for election
-/// ([Suspicion]).
+/// A failed session indicates to each side that the other may have crashed. This side then probes
+/// the controller's port, and starts an election if the connection is refused ([Suspicion]).
 ///
-/// All state belongs to one thread; the public methods may be called from any.
+/// All state is confined to one thread; the public methods may be called from any thread.
 public final class NodeSession implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeSession.class);
     private static final long BEAT_MS = 250;
@@ -63,7 +62,7 @@ public final class NodeSession implements AutoCloseable {
     private int retries;
     private boolean wantsShutdown;
 
-    /// One attempt at a session; what it hears later than its end is not for anybody.
+    /// One session attempt. Events that arrive after it has ended are ignored.
     private final class Link implements SessionClient {
         private final int host;
         private @Nullable Handle handle;
@@ -137,13 +136,14 @@ public final class NodeSession implements AutoCloseable {
         this.suspicion = new Suspicion(quorum, channels, this::later, this::isMissed);
     }
 
-    /// Begins to register the node.
+    /// Starts registering the node.
     ///
-    /// @param channels asked for when another node leads
-    /// @param self keeps the sessions while this node leads
-    /// @param visibleIndex up to which this node's clients see the metadata
-    /// @param timeoutMs how long a controller may be silent before another session is tried
-    /// @param expelled told, in one sentence, when the cluster has no place for this process
+    /// @param channels called only when another node is the leader
+    /// @param self hosts the session while this node is the leader
+    /// @param visibleIndex returns the index up to which this node's clients see the metadata
+    /// @param timeoutMs how long to wait for a heartbeat response before opening a new session
+    /// @param expelled receives a one-sentence message if the cluster rejects or supersedes this
+    ///     process
     public static NodeSession open(
             MetadataQuorum quorum,
             Supplier<PeerChannels> channels,
@@ -163,17 +163,18 @@ public final class NodeSession implements AutoCloseable {
         return session;
     }
 
-    /// Completes with the node epoch when the cluster knows this node.
+    /// Completes with the node epoch when the node is registered.
     public CompletableFuture<Long> registered() {
         return registered;
     }
 
-    /// -1 before the node is registered.
+    /// Returns -1 until the node is registered.
     public long nodeEpoch() {
         return nodeEpoch;
     }
 
-    /// Partitions follow a newer image now: tells the controller, which others may wait for.
+    /// Sends a heartbeat immediately, because the partitions have applied a newer image and other
+    /// nodes may be waiting for that.
     public void reportVisible() {
         if (beatWanted.compareAndSet(false, true)) {
             run(() -> {
@@ -185,8 +186,8 @@ public final class NodeSession implements AutoCloseable {
         }
     }
 
-    /// Completes when every other node shows its clients the metadata of `index`, or is known to be
-    /// away, or with false when that took longer.
+    /// Completes with true when the metadata at `index` is visible to the clients of every live
+    /// node, or with false on timeout.
     public CompletableFuture<Boolean> awaitVisible(long index, long timeoutMs) {
         int host = controllerId;
         return host < 0
@@ -194,8 +195,8 @@ public final class NodeSession implements AutoCloseable {
                 : hostOf(host).awaitVisible(index, timeoutMs);
     }
 
-    /// Asks the controller to let others lead what this node leads. Completes when that is so, or
-    /// after `timeoutMs`.
+    /// Requests a controlled shutdown. Completes when the controller has moved all leaderships away
+    /// from this node, or after `timeoutMs`.
     public CompletableFuture<Void> shutDown(long timeoutMs) {
         run(() -> {
             wantsShutdown = true;
@@ -213,7 +214,7 @@ public final class NodeSession implements AutoCloseable {
                         channels.get().to(quorum.addressOf(nodeId)), quorum.image().clusterId());
     }
 
-    // ---- on the session's thread ----
+    // ---- Session thread ----
 
     private void run(Runnable task) {
         later(task, 0);
@@ -234,7 +235,8 @@ public final class NodeSession implements AutoCloseable {
     private void register() {
         var known = known();
         long seen = known == null ? -1 : known.nodeEpoch();
-        // Whoever had its place and lost it to a later life must not take it back.
+        // A process that was superseded by a later incarnation must not take the node id back, so
+        // it registers with its own epoch.
         var command = registration.command(nodeEpoch >= 0 ? nodeEpoch : seen);
         var _ =
                 quorum.submit(command)
@@ -265,13 +267,13 @@ public final class NodeSession implements AutoCloseable {
                 registered.complete(epoch);
                 connect();
             }
-            // Our image was behind; by now it shows the epoch that we did not know.
+            // The local image was stale. It now has the current epoch.
             case Outcome.Refused(var error, _)
                     when error == Errors.STALE_BROKER_EPOCH && !isSuperseded() ->
                     later(this::register, RETRY_MS);
             case Outcome.Refused(_, var message) -> expelled.accept(message);
             case null, default -> {
-                LOGGER.atInfo().setCause(failure).log("not registered yet");
+                LOGGER.atInfo().setCause(failure).log("node registration failed; retrying");
                 later(this::register, RETRY_MS);
             }
         }
@@ -309,7 +311,7 @@ public final class NodeSession implements AutoCloseable {
         try {
             link.open();
         } catch (RuntimeException e) {
-            LOGGER.atDebug().setCause(e).log("no session yet");
+            LOGGER.atDebug().setCause(e).log("failed to open a session; retrying");
             link = null;
             connectLater();
         }
@@ -346,7 +348,8 @@ public final class NodeSession implements AutoCloseable {
         }
     }
 
-    /// The controller's image may be ahead of ours: whoever has taken this node's id will be seen.
+    /// Registers again after a delay. The controller's image may be ahead of the local one, which
+    /// will then show whether another process has taken this node id.
     private void onUnknown() {
         later(this::register, RETRY_MS);
     }
@@ -365,7 +368,7 @@ public final class NodeSession implements AutoCloseable {
     private void tick() {
         if (isSuperseded()) {
             expelled.accept(
-                    "Node %s was started a second time, or removed from the cluster; this process stops."
+                    "Node %s was started a second time or removed from the cluster; this process is stopping."
                             .formatted(registration.nodeId()));
             return;
         }
@@ -373,7 +376,7 @@ public final class NodeSession implements AutoCloseable {
             connect();
         } else if (System.nanoTime() - link.heardNanos > timeoutNanos) {
             int host = link.host;
-            LOGGER.atInfo().addKeyValue("controller", host).log("the controller is silent");
+            LOGGER.atInfo().addKeyValue("controller", host).log("no heartbeat response from the controller");
             dropLink();
             suspect(host);
         } else {
@@ -392,7 +395,7 @@ public final class NodeSession implements AutoCloseable {
                         && known.nodeEpoch() > nodeEpoch);
     }
 
-    /// Hangs up. The controller takes that for the end of this node.
+    /// Closes the session, which the controller treats as the shutdown of this node.
     @Override
     public void close() {
         run(this::dropLink);

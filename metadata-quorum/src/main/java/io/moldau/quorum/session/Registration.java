@@ -9,13 +9,14 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// What a node tells the cluster of itself when it starts.
+/// The information that a node registers when it starts.
 ///
-/// @param incarnation drawn anew by every start of the process
-/// @param directoryId names the node's metadata directory
-/// @param clusterAddress where the other nodes reach it; `null` for a node that has no others
-/// @param clean true if all that the node had acknowledged is on its disk still
-/// @param beforeSession committed after the registration and before the node opens a session
+/// @param incarnation a random id that is generated at every process start
+/// @param directoryId the id of the node's metadata directory
+/// @param clusterAddress the node's inter-node address; `null` for a single node
+/// @param clean true if everything that the node had acknowledged is still on its disk
+/// @param beforeSession commands that are committed after the registration and before the node
+///     opens a session
 public record Registration(
         int nodeId,
         Uuid incarnation,

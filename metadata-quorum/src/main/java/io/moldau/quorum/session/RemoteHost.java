@@ -12,7 +12,7 @@ import io.moldau.proto.metadata.Uuid;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// The controller on another node.
+/// The gRPC client for a controller on another node.
 final class RemoteHost implements SessionHost {
     private static final long NETWORK_MS = 500;
 

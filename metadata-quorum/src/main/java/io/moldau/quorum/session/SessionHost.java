@@ -3,52 +3,52 @@ package io.moldau.quorum.session;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 
-/// Keeps the sessions of all nodes: the controller. Every method may be called from any thread and
-/// returns at once.
+/// The controller's side of the node sessions. Every method may be called from any thread and does
+/// not block.
 public interface SessionHost {
-    /// Who opens a session.
+    /// Identifies the node that opens a session.
     record Hello(int nodeId, Uuid incarnation, long nodeEpoch) {}
 
-    /// @param appliedIndex log entries that the node has applied
-    /// @param visibleIndex up to which its clients see the metadata
-    /// @param wantsShutdown the node asks for its leaderships to be moved away
+    /// @param appliedIndex the index up to which the node has applied the log
+    /// @param visibleIndex the index up to which its clients see the metadata
+    /// @param wantsShutdown the node requests a controlled shutdown
     record Beat(long appliedIndex, long visibleIndex, boolean wantsShutdown) {}
 
-    /// @param shutdownWaiting partitions that still wait for another leader; -1 until the shutdown
-    ///   has begun
+    /// @param shutdownWaiting the number of partitions that still need another leader; -1 until the
+    ///     controlled shutdown has started
     record Answer(long committedIndex, int shutdownWaiting) {}
 
-    /// The node's end of a session.
+    /// The node's side of a session.
     interface SessionClient {
         void answer(Answer answer);
 
-        /// The host has ended the session.
+        /// Called when the host has ended the session.
         void ended(SessionEnd why);
     }
 
-    /// The host's end of a session.
+    /// The host's side of a session.
     interface Handle {
         void beat(Beat beat);
 
-        /// The connection broke, or the node hung up.
+        /// Called when the connection has failed or the node has closed it.
         void broken();
     }
 
     enum SessionEnd {
-        /// Another node leads the quorum, or none does.
+        /// Another node is the quorum leader, or there is no leader.
         NOT_CONTROLLER,
-        /// The node has to register before: the cluster does not know this life of it.
+        /// This incarnation of the node must register first.
         UNKNOWN_NODE,
-        /// Another session of the same node has taken its place.
+        /// Another session of the same node has replaced this one.
         REPLACED,
-        /// Nobody can tell: the connection broke.
+        /// The connection failed for an unknown reason.
         BROKEN
     }
 
-    /// Begins a session. Every beat is answered, unless the session ends.
+    /// Opens a session. Every heartbeat gets a response unless the session ends.
     Handle open(Hello hello, SessionClient client);
 
-    /// Completes with true when every node that is alive shows its clients the metadata of `index`,
-    /// with false when that took longer than `timeoutMs` or this node does not lead.
+    /// Completes with true when the metadata at `index` is visible to the clients of every live
+    /// node, or with false if that takes longer than `timeoutMs` or this node is not the leader.
     CompletableFuture<Boolean> awaitVisible(long index, long timeoutMs);
 }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// The host's sessions for nodes that come over the network.
+/// The gRPC service that connects remote nodes to the [SessionHost].
 public final class SessionService extends SessionsImplBase {
     private final SessionHost host;
     private final Supplier<String> clusterId;
@@ -31,12 +31,12 @@ public final class SessionService extends SessionsImplBase {
     @Override
     public StreamObserver<FromNode> session(StreamObserver<FromController> answers) {
         var visitor = new Visitor(answers);
-        // Without a handler, an answer to a node that has just gone would be an exception.
+        // Without a cancel handler, responding to a node that has just disconnected would throw.
         ((ServerCallStreamObserver<FromController>) answers).setOnCancelHandler(visitor::leave);
         return visitor;
     }
 
-    /// One stream.
+    /// The stream of one session.
     private final class Visitor implements StreamObserver<FromNode>, SessionClient {
         private final StreamObserver<FromController> answers;
         private @Nullable Handle handle;
@@ -75,7 +75,7 @@ public final class SessionService extends SessionsImplBase {
 
         private void onBeat(io.moldau.proto.cluster.Beat beat) {
             if (handle == null) {
-                refuse(Status.INVALID_ARGUMENT.withDescription("no hello"));
+                refuse(Status.INVALID_ARGUMENT.withDescription("heartbeat received before hello"));
                 return;
             }
             handle.beat(

@@ -11,18 +11,19 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What follows when the session with the controller breaks: its address is dialled anew, and where
-/// nobody listens any more this node stands for election in its turn.
+/// Detects a crashed controller after its session fails. It probes the controller's port and, if
+/// the connection is refused, starts an election after this node's delay in the election order.
 ///
-/// Belongs to the session's thread.
+/// Confined to the session thread.
 final class Suspicion {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeSession.class);
     private static final long PROBE_MS = 500;
     private static final long REDIAL_MS = 25;
     private static final int NOBODY = -1;
 
-    /// Meanwhile a turn has come and gone. Ratis's own time-outs help from then on, so that this
-    /// matters only where no one has stood.
+    /// The minimum time before reacting to the same controller again. By then this node's election
+    /// delay has passed and Ratis's own timeouts apply, so a repetition matters only if no voter
+    /// has started an election.
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final MetadataQuorum quorum;
@@ -39,7 +40,8 @@ final class Suspicion {
         void run(Runnable task, long delayMs);
     }
 
-    /// @param missed whether a node still counts as the controller, and has not answered since
+    /// @param missed tests whether a node is still considered the controller and has not responded
+    ///     since
     Suspicion(
             MetadataQuorum quorum,
             Supplier<PeerChannels> channels,
@@ -51,7 +53,7 @@ final class Suspicion {
         this.missed = missed;
     }
 
-    /// The controller's process may be gone. A refused connection makes that certain.
+    /// Starts probing a controller that may have crashed. A refused connection confirms the crash.
     void suspect(int host) {
         if (!isActedOn(host) && dialled != host) {
             dialled = host;
@@ -60,7 +62,7 @@ final class Suspicion {
     }
 
     private void dial(int host, long untilNanos) {
-        // Both at once: each takes a moment, and the moments count.
+        // Run both concurrently to shorten the failover.
         var probe = channels.get().probe(quorum.addressOf(host), PROBE_MS);
         var turn = quorum.turnAfter(host);
         var _ =
@@ -78,7 +80,8 @@ final class Suspicion {
         var _ = turn.thenAccept(mine -> later.run(() -> onGone(host, mine), 0));
     }
 
-    /// A process that is killed listens for as long as the system needs to clear it away.
+    /// The port of a killed process keeps accepting connections until the operating system has
+    /// cleaned the process up.
     private void dialAgain(int host, long untilNanos) {
         if (dialled == host && missed.test(host) && System.nanoTime() < untilNanos) {
             dial(host, untilNanos);
@@ -92,7 +95,7 @@ final class Suspicion {
             return;
         }
         if (gone != host) {
-            LOGGER.atInfo().addKeyValue("controller", host).log("the controller is gone");
+            LOGGER.atInfo().addKeyValue("controller", host).log("the controller has terminated: connection refused");
         }
         gone = host;
         actedNanos = System.nanoTime();
@@ -105,7 +108,7 @@ final class Suspicion {
         }
     }
 
-    /// There is another controller, or the same one after all.
+    /// Resets the detector, because there is a new controller or the same one has responded.
     void dispel() {
         gone = NOBODY;
         dialled = NOBODY;

@@ -1,10 +1,10 @@
-/// How the controller knows who lives: one session for each node.
+/// Sessions between each node and the controller, which carry heartbeats and detect failures. They
+/// correspond to Kafka's BrokerRegistration and BrokerHeartbeat requests.
 ///
-/// What lives here: [NodeSession][io.moldau.quorum.session.NodeSession], the node's end, which
-/// registers the node and keeps a session with whichever node leads the quorum; the calls that
-/// carry it; and what the other end has to be able to do
-/// ([SessionHost][io.moldau.quorum.session.SessionHost]). What it may touch: the quorum, the ports
-/// between nodes. Who calls it: the node's wiring.
+/// [NodeSession][io.moldau.quorum.session.NodeSession] is the node's side: it registers the node
+/// and keeps a session with the current quorum leader.
+/// [SessionHost][io.moldau.quorum.session.SessionHost] is the controller's side. The remaining
+/// classes carry sessions over gRPC and run the controller.
 @NullMarked
 package io.moldau.quorum.session;
 

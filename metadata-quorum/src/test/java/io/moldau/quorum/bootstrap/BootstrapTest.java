@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes that find each other over real ports.
+/// Tests cluster discovery and joining over real sockets.
 class BootstrapTest {
     private static final long TIMEOUT_S = 20;
 
@@ -53,7 +53,7 @@ class BootstrapTest {
         return new PeerAddress("127.0.0.1", server.address().getPort());
     }
 
-    /// One node's search, and what it answers others with.
+    /// One node's bootstrap and its membership service.
     private final class Node {
         final Path directory;
         final MembershipService service;
@@ -90,7 +90,7 @@ class BootstrapTest {
                     });
         }
 
-        /// Takes the place that it was promised.
+        /// Starts the second step of joining, with the reserved node id.
         void arrive(PeerServer server, PeerAddress... named) throws Exception {
             var known = settled.get(TIMEOUT_S, TimeUnit.SECONDS);
             var place = known.place().orElseThrow();
@@ -115,7 +115,7 @@ class BootstrapTest {
                 new Greeting.Formed(place.formation(), members, !members.isEmpty()));
     }
 
-    /// The port of a node that leads the cluster `clusterId`, alone.
+    /// Serves `server` as the leader of the single-node cluster `clusterId`.
     private FakeMembers lead(PeerServer server, String clusterId) {
         var self = new Peer(1, new Uuid(1, 1), addressOf(server));
         var members = new FakeMembers();
@@ -270,7 +270,7 @@ class BootstrapTest {
                         MembershipCheck.check("ours", self, List.of(addressOf(first)), channels))
                 // then
                 .isInstanceOf(BootstrapException.class)
-                .hasMessageContaining("any more");
+                .hasMessageContaining("no longer a member");
     }
 
     @Test

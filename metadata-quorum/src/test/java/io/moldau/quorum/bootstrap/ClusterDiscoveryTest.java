@@ -28,7 +28,8 @@ class ClusterDiscoveryTest {
                 .collect(Collectors.toSet());
     }
 
-    /// Whatever the order of starts, the pauses between them, and who names whom.
+    /// Varies the start order, the delays between starts, and whether each list includes the node
+    /// itself.
     @Property(tries = 500)
     void namedNodesBecomeOneClusterOnly(@ForAll long seed) {
         // given
@@ -61,7 +62,7 @@ class ClusterDiscoveryTest {
                 .allMatch(voter -> voter.nodeId() == voter.address().host().charAt(0) - 'a' + 1);
     }
 
-    /// A node that crashes while the others gather and comes back with or without its disk.
+    /// Nodes crash during discovery and restart with or without their disks.
     @Property(tries = 500)
     void atMostOneClusterComesOfOneListWhateverCrashes(@ForAll long seed) {
         // given
@@ -261,7 +262,7 @@ class ClusterDiscoveryTest {
                 .anyMatch(node -> node.waitsFor().contains("the same cluster.join"));
         assertThat(a.waitsFor())
                 .contains("a:9094,b:9094,c:9094")
-                .contains("this one a:9094,b:9094");
+                .contains("this node lists a:9094,b:9094");
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Members of a cluster that exists in memory only.
+/// An in-memory [Members].
 final class FakeMembers implements Members {
     final List<Peer> voters = new CopyOnWriteArrayList<>();
     final List<Peer> listeners = new CopyOnWriteArrayList<>();

@@ -12,7 +12,7 @@ class FoundingRulesTest {
     private static final FoundingRules PARTIAL = new FoundingRules("servers", false, true, 0);
     private static final FoundingRules BROKER = new FoundingRules("servers", true, true, 0);
 
-    /// Every list names one node that they have in common, and any of the others.
+    /// Every list contains one common node and a random subset of the others.
     @Test
     void overlappingPartialListsGiveExactlyOneCluster() {
         for (long seed = 0; seed < 300; seed++) {
@@ -47,7 +47,7 @@ class FoundingRulesTest {
 
         town.rounds(10);
 
-        assertThat(first.waitsFor()).contains("process.roles=broker never founds");
+        assertThat(first.waitsFor()).contains("process.roles=broker never bootstraps");
         assertThat(second.formation()).isEmpty();
     }
 
@@ -73,7 +73,7 @@ class FoundingRulesTest {
 
         town.rounds(10);
 
-        assertThat(node.waitsFor()).contains("names 2 voters, but its addresses lead to 1");
+        assertThat(node.waitsFor()).contains("lists 2 voters, but its addresses lead to 1");
     }
 
     @Test

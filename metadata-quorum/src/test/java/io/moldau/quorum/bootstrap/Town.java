@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
-/// Nodes that look for each other, in rounds: in each, those that run ask all that they were told
-/// of, in an order that chance draws.
+/// Simulates cluster discovery in rounds. In each round, every running node polls all of its
+/// addresses in random order.
 final class Town {
     private final Random random;
     private final Map<PeerAddress, Node> doors = new LinkedHashMap<>();
@@ -24,12 +24,12 @@ final class Town {
         random = new Random(seed);
     }
 
-    /// One node, from its first start on.
+    /// One node, including its restarts.
     final class Node {
         final Uuid directoryId;
         final ClusterDiscovery discovery;
         private boolean running = true;
-        private Verdict verdict = new Verdict.KeepAsking("nothing yet");
+        private Verdict verdict = new Verdict.KeepAsking("not started");
         private Optional<Formation> formation = Optional.empty();
 
         private Node(ClusterDiscovery.Self self, List<PeerAddress> named, FoundingRules rules) {
@@ -93,8 +93,8 @@ final class Town {
         return PeerAddress.parse(name, 9094);
     }
 
-    /// @param names under which it is reached, separated by commas
-    /// @param join what it is told to join
+    /// @param names the node's addresses, separated by commas
+    /// @param join its `cluster.join` list
     Node start(String names, String join) {
         return start(names, join, OptionalInt.empty(), Optional.empty());
     }
@@ -127,7 +127,7 @@ final class Town {
         return Stream.of(names.split(",", -1)).map(Town::at).toList();
     }
 
-    /// The cluster of one that was there before.
+    /// Starts a node that is already a single-node cluster.
     Node lone(String name, String clusterId) {
         var node = start(name, name);
         node.formation =

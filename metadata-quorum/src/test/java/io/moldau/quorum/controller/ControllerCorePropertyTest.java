@@ -6,8 +6,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 class ControllerCorePropertyTest {
-    /// Whatever went on before: once it is over, who is dead or hangs is fenced, and no one else
-    /// is. While it goes on, no one is fenced who has a session and beats, see [ControllerWorld].
+    /// After any sequence of faults has ended, exactly the crashed and hung nodes are fenced.
+    /// During the faults, no node that has a session and sends heartbeats is fenced, see
+    /// [ControllerWorld].
     @Property(tries = 300)
     void fencesWhoeverIsAwayAndNoOneElse(@ForAll long seed) {
         var world = new ControllerWorld(seed);

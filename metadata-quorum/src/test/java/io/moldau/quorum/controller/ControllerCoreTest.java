@@ -38,7 +38,7 @@ class ControllerCoreTest extends ControllerFixture {
         return Objects.requireNonNull(image.partition("t", 0));
     }
 
-    /// Three nodes, each with its session; node 2 leads `t`.
+    /// Starts three nodes with sessions; node 2 is the leader of `t`.
     private long[] threeWithSessions() {
         elected(withTopic(Images.cluster(3)));
         long[] sessions = {open(1), open(2), open(3)};
@@ -76,7 +76,7 @@ class ControllerCoreTest extends ControllerFixture {
         assertThat(fenced(2)).isFalse();
     }
 
-    /// A process that is killed may listen for some time yet.
+    /// The port of a killed process may accept connections for a short time.
     @Test
     void dialsANodeAgainThatListenedThoughItsSessionBroke() {
         var sessions = threeWithSessions();
@@ -91,7 +91,7 @@ class ControllerCoreTest extends ControllerFixture {
         assertThat(fenced(2)).isTrue();
     }
 
-    /// What is dialled in the very moment of its end may get no answer at all.
+    /// A connection attempt that arrives just as the process terminates may get no response.
     @Test
     void dialsANodeAgainThatDidNotAnswerThoughItsSessionBroke() {
         var sessions = threeWithSessions();
@@ -140,7 +140,8 @@ class ControllerCoreTest extends ControllerFixture {
         assertThat(fenced(1)).isFalse();
     }
 
-    /// It was stopped itself: that it heard nothing meanwhile is not the others' fault.
+    /// Heartbeats that were missed during the controller's own pause do not count against the other
+    /// nodes.
     @Test
     void aControllerThatSleptDoesNotFenceTheOthers() {
         var sessions = threeWithSessions();
@@ -197,8 +198,8 @@ class ControllerCoreTest extends ControllerFixture {
         assertThat(fenced(2)).isFalse();
     }
 
-    /// A killed node starts again at once: its place is its own, and what comes late of its former
-    /// life does nothing.
+    /// A killed node restarts immediately. Late events from its previous incarnation must have no
+    /// effect.
     @Test
     void aRestartedNodeTakesItsPlaceAtOnceAndItsFormerSessionsLateBreakDoesNothing() {
         var sessions = threeWithSessions();
@@ -216,8 +217,8 @@ class ControllerCoreTest extends ControllerFixture {
         assertThat(fenced(2)).isFalse();
     }
 
-    /// Classic bug 19: the break was seen and the probe was sent; before its answer the node has
-    /// begun anew.
+    /// Classic bug 19: the session fails and a probe is sent, but the node restarts before the
+    /// probe completes.
     @Test
     void aLateAnswerAboutAFormerLifeDoesNotFenceTheNewOne() {
         var sessions = threeWithSessions();
@@ -233,7 +234,8 @@ class ControllerCoreTest extends ControllerFixture {
         assertThat(fenced(2)).isFalse();
     }
 
-    /// It answers for the life that was dialled, even where the next one is missed by now too.
+    /// A probe result applies only to the incarnation that was probed, even if the next one has
+    /// also lost its session.
     @Test
     void aLateAnswerAboutAFormerLifeDoesNotHastenTheEndOfTheNext() {
         var sessions = threeWithSessions();

@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Node 1 leads the quorum. Commands are decided as soon as they are submitted, unless held back.
+/// A controller on node 1. Commands are applied as soon as they are submitted, unless they are
+/// deferred.
 abstract class ControllerFixture {
     static final ControllerSettings SETTINGS = ControllerSettings.DEFAULTS;
 
@@ -73,7 +74,7 @@ abstract class ControllerFixture {
         step(new Beat(session, image.appliedIndex(), image.appliedIndex(), false));
     }
 
-    /// Time passes while the nodes of these sessions live.
+    /// Advances the time while these sessions send heartbeats.
     void afterWith(long ms, long... living) {
         long end = nowMs + ms;
         while (nowMs < end) {

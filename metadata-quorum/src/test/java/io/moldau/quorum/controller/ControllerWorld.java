@@ -27,14 +27,14 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 
-/// Nodes die, hang and start again; sessions break; commands are decided late, twice or not at all;
-/// and now and then there is a new controller. From one seed each.
+/// A seeded simulation of the controller. Nodes crash, hang and restart; sessions fail; commands
+/// are applied late, twice or never; and the controller is occasionally replaced.
 final class ControllerWorld {
     private static final ControllerSettings SETTINGS = ControllerSettings.DEFAULTS;
     static final int NODES = 4;
     private static final int STEP_MS = 50;
 
-    /// One process's life on a node.
+    /// The process of one node.
     private static final class Life {
         private final int id;
         private boolean running = true;
@@ -68,7 +68,7 @@ final class ControllerWorld {
         step(new Elected(image, Membership.NONE));
     }
 
-    /// No more bad luck: what is dead or hangs stays so.
+    /// Stops injecting faults. Crashed and hung nodes remain so.
     void calm() {
         calm = true;
     }
@@ -122,10 +122,11 @@ final class ControllerWorld {
         decide(Images.node(life.id, lastIncarnation++, null, false));
     }
 
-    /// Time passes; whoever runs beats, and opens a session where it has none.
+    /// Advances the time by one step. Every running node opens a session if it has none, and sends
+    /// a heartbeat.
     void pass() {
         nowMs += STEP_MS;
-        // What follows from one of these takes time, too.
+        // Events that these tasks queue are delivered in a later step.
         for (int due = late.size(); due > 0 && (calm || luck.nextInt(3) > 0); due--) {
             late.poll().run();
         }
@@ -155,7 +156,7 @@ final class ControllerWorld {
                 case Submit(long id, var command) -> submit(asked, id, command);
                 case Probe(long id, int node, _, _) -> {
                     var life = lives.get(node - 1);
-                    // What was true when it was dialled may be so no longer when the answer comes.
+                    // The node's state may change between the probe and the delivery of its result.
                     var answer =
                             life.running
                                     ? (life.hangs ? Answer.SILENT : Answer.ANSWERED)
@@ -188,14 +189,14 @@ final class ControllerWorld {
                 && image.node(node).nodeEpoch() == epoch
                 && !image.node(node).fenced()) {
             assertThat(livedWellForMs(lives.get(node - 1)))
-                    .as("ms that node %s has lived well when it is fenced", node)
+                    .as("ms for which node %s has been healthy when it is fenced", node)
                     .isLessThan(4 * STEP_MS);
         }
         int fate = calm ? 9 : luck.nextInt(10);
         late.add(() -> {
             var outcome = fate == 0 ? null : decide(command);
             if (fate == 1) {
-                decide(command); // A retry that was not needed.
+                decide(command); // An unnecessary retry.
             }
             back(asked, new Decided(id, fate == 2 ? null : outcome));
         });

@@ -18,7 +18,7 @@ class FeatureKeepingTest extends ControllerFixture {
         return Images.after(new NameCluster("c"), image);
     }
 
-    /// A cluster whose nodes have all started before.
+    /// A cluster whose nodes have all restarted at least once.
     private static ClusterImage restarted(int nodes) {
         var image = named(Images.cluster(nodes));
         for (int id = 1; id <= nodes; id++) {

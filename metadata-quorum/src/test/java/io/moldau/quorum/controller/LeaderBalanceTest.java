@@ -57,7 +57,7 @@ class LeaderBalanceTest extends ControllerFixture {
         assertThat(elections()).hasSize(1);
     }
 
-    /// Kafka's controller had a percentage for that once, and has none any more.
+    /// There is no imbalance threshold: Kafka has removed its percentage setting too.
     @Test
     void bringsASingleOneOfManyBack() {
         elected(Images.after(Images.topic("many", 1, 60, 3), Images.cluster(3)));
@@ -79,7 +79,7 @@ class LeaderBalanceTest extends ControllerFixture {
         assertThat(elections()).hasSize(1);
     }
 
-    /// All three were stopped; node 3 last, so that it leads now.
+    /// All three nodes were stopped, node 3 last, so it is now the leader.
     @Test
     void aClusterThatHasJustStartedIsBalancedOnceItIsWhole() {
         elected(threeWithTopic());

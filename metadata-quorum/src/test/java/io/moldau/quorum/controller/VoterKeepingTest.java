@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/// Who votes in the quorum, as nodes come, go and stay away.
+/// Tests the voter set as nodes join, leave and stay offline.
 class VoterKeepingTest extends ControllerFixture {
     private Member member(int node) {
         return new Member(node, Objects.requireNonNull(image.node(node)).directoryId());
@@ -26,7 +26,7 @@ class VoterKeepingTest extends ControllerFixture {
         return IntStream.of(nodes).mapToObj(this::member).toList();
     }
 
-    /// A cluster of `nodes` living nodes, of which those given vote.
+    /// Starts a cluster of `nodes` live nodes with the given voters.
     private long[] voting(int nodes, int... voters) {
         elected(Images.cluster(nodes));
         long[] sessions = IntStream.rangeClosed(1, nodes).mapToLong(this::open).toArray();
@@ -59,7 +59,7 @@ class VoterKeepingTest extends ControllerFixture {
                 .containsExactly(new Promote(member(2)), new Promote(member(3)));
     }
 
-    /// With two voters nothing could be decided once either is gone.
+    /// A quorum of two voters cannot commit if either one fails.
     @Test
     void ofTwoNodesOneVotes() {
         afterWith(10_000, voting(2, 1));
@@ -126,7 +126,7 @@ class VoterKeepingTest extends ControllerFixture {
         assertThat(all(Remove.class)).containsExactly(new Remove(forgotten));
     }
 
-    /// The founders have the quorum before it knows them.
+    /// Initial voters are members of the quorum before they have registered.
     @Test
     void keepsAFoundingVoterThatHasNotRegisteredYet() {
         elected(Images.cluster(2));
@@ -140,7 +140,7 @@ class VoterKeepingTest extends ControllerFixture {
         assertThat(all(Remove.class)).isEmpty();
     }
 
-    /// The node that comes instead votes before it has registered under its new disk.
+    /// The replacement is a voter before it has registered with its new directory id.
     @Test
     void keepsAVoterThatComesInsteadOfALostDisk() {
         var sessions = voting(3, 1, 2, 3);
