@@ -9,7 +9,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// Rules of access to and from their contract.
+/// Converts ACLs to and from their protobuf messages.
 final class AccessCodec {
     private AccessCodec() {}
 

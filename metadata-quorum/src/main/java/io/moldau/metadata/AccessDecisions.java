@@ -11,9 +11,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which rules of access there are.
+/// Applies the commands that create and delete ACLs.
 final class AccessDecisions {
-    /// The one resource of type CLUSTER.
+    /// The name of the only resource of type CLUSTER.
     private static final String CLUSTER = "kafka-cluster";
 
     private AccessDecisions() {}
@@ -35,20 +35,21 @@ final class AccessDecisions {
                 : done(image);
     }
 
-    /// Why nothing could ever match the rule, or more than it says; null for a good one.
+    /// Returns the reason why the ACL is invalid, or null if it is valid. An invalid ACL would
+    /// match nothing, or more than it specifies.
     private static @Nullable String mistake(AclBinding rule) {
         var pattern = rule.pattern();
         if (rule.isUnknown() || !pattern.patternType().isSpecific()) {
-            return "The rule has a part that is not known: %s.".formatted(rule);
+            return "The ACL contains an unknown or unsupported element: %s.".formatted(rule);
         }
         if (pattern.name().isEmpty()) {
-            return "The rule names no resource.";
+            return "The ACL's resource name must not be empty.";
         }
         if (pattern.resourceType() == ResourceType.CLUSTER && !isTheCluster(pattern)) {
-            return "The only name of a CLUSTER resource is %s.".formatted(CLUSTER);
+            return "The only valid name for a CLUSTER resource is %s.".formatted(CLUSTER);
         }
         return rule.entry().principal().indexOf(':') < 0
-                ? "A principal is a type and a name, such as User:alice, and not '%s'."
+                ? "A principal must have the form type:name, such as User:alice, but is '%s'."
                         .formatted(rule.entry().principal())
                 : null;
     }

@@ -13,7 +13,7 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 
-/// Who may do what to which resources, by the pattern that the resources' names match. Immutable.
+/// An immutable set of ACLs, indexed by resource pattern.
 public final class AccessRules {
     public static final AccessRules EMPTY = new AccessRules(HashTreePMap.empty());
 
@@ -40,7 +40,7 @@ public final class AccessRules {
         return byPattern.isEmpty();
     }
 
-    /// The rules for exactly this pattern; empty when there are none.
+    /// Returns the entries for exactly this pattern, or an empty set.
     public Set<AccessControlEntry> of(ResourcePattern pattern) {
         return byPattern.getOrDefault(pattern, HashTreePSet.empty());
     }
@@ -50,7 +50,7 @@ public final class AccessRules {
                 entries.forEach(entry -> action.accept(new AclBinding(pattern, entry))));
     }
 
-    /// By resource, then by principal.
+    /// Returns all ACLs, sorted by resource and then by principal.
     public List<AclBinding> inOrder() {
         var rules = new ArrayList<AclBinding>();
         forEach(rules::add);

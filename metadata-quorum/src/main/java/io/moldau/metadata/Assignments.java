@@ -10,9 +10,10 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Turns assignments, placed or given by hand, into partitions; or says why it cannot be.
+/// Validates automatic and manual replica assignments and creates partitions from them.
 final class Assignments {
-    /// Partitions that one command may bring: what makes a command take long is bounded.
+    /// The maximum number of partitions that one command may create, which bounds the time to apply
+    /// it.
     static final int MAX_NEW_PARTITIONS = 10_000;
 
     private Assignments() {}
@@ -22,7 +23,8 @@ final class Assignments {
         return node != null && node.eligible();
     }
 
-    /// Nodes for new replicas: those alive, and the others too where these are too few.
+    /// Returns the candidates for new replicas: the eligible nodes, or all registered nodes if too
+    /// few are eligible.
     private static List<Candidate> candidates(int replicationFactor, ClusterImage image) {
         var eligible = new ArrayList<Candidate>();
         var all = new ArrayList<Candidate>();
@@ -41,7 +43,7 @@ final class Assignments {
                 ? null
                 : new Refused(
                         Errors.POLICY_VIOLATION,
-                        "%s new partitions are more than the %s that one request may ask for."
+                        "Cannot create %s partitions: the limit for one request is %s."
                                 .formatted(newPartitions, MAX_NEW_PARTITIONS));
     }
 
@@ -81,7 +83,8 @@ final class Assignments {
         return given(withSomeoneAlive(placed, image), image);
     }
 
-    /// Where only dead nodes were taken, the last one makes room for a live one.
+    /// Replaces the last replica with an eligible node in each partition that has no eligible
+    /// replica.
     private static List<List<Integer>> withSomeoneAlive(
             List<List<Integer>> placed, ClusterImage image) {
         var live = image.nodes().values().stream().filter(NodeImage::eligible).toList();
@@ -98,7 +101,10 @@ final class Assignments {
         return assignment;
     }
 
-    /// @param replicationFactor that every partition must have, or 0 to take the first one's
+    /// Returns the rejection for an invalid manual assignment, or null if it is valid.
+    ///
+    /// @param replicationFactor the required number of replicas, or 0 to use that of the first
+    ///     partition
     static @Nullable Refused refusal(
             List<List<Integer>> assignment, ClusterImage image, int replicationFactor) {
         int expected = replicationFactor == 0 ? assignment.getFirst().size() : replicationFactor;
@@ -123,7 +129,7 @@ final class Assignments {
                     .formatted(replicas.size(), expected);
         }
         if (new HashSet<>(replicas).size() != replicas.size()) {
-            return "names a broker more than once: %s.".formatted(replicas);
+            return "includes a broker more than once: %s.".formatted(replicas);
         }
         for (int id : replicas) {
             if (image.node(id) == null) {
@@ -135,10 +141,11 @@ final class Assignments {
                 return null;
             }
         }
-        return "names only brokers that are not alive: %s.".formatted(replicas);
+        return "includes only brokers that are fenced or shutting down: %s.".formatted(replicas);
     }
 
-    /// A partition starts with all its live replicas in sync; at least one is.
+    /// Creates the partitions of an assignment. The initial ISR consists of the eligible replicas,
+    /// of which there is at least one.
     static List<PartitionImage> given(List<List<Integer>> assignment, ClusterImage image) {
         var partitions = new PartitionImage[assignment.size()];
         for (int i = 0; i < partitions.length; i++) {
@@ -152,7 +159,8 @@ final class Assignments {
         return List.of(partitions);
     }
 
-    /// The replicas' own list where all are alive: most partitions need no second one.
+    /// Returns the `replicas` list itself if all are eligible, which saves a second list for most
+    /// partitions.
     private static List<Integer> isrOf(List<Integer> replicas, ClusterImage image) {
         for (int id : replicas) {
             if (!isEligible(id, image)) {

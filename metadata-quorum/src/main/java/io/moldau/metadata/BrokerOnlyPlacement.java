@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Keeps replicas off controller-only nodes.
 ///
-/// The rule is applied before a command is written to the log, not by the state machine: every
-/// release must decide a logged command in the same way, and earlier releases treat each registered
+/// The rule is enforced before a command is written to the log, not by the state machine: every
+/// release must apply a logged command in the same way, and earlier releases treat each registered
 /// node as a broker. A command is therefore rejected here, or logged with an explicit assignment.
 public final class BrokerOnlyPlacement {
     private BrokerOnlyPlacement() {}
@@ -39,7 +39,8 @@ public final class BrokerOnlyPlacement {
         return !image.nodes().values().stream().allMatch(NodeImage::isBroker);
     }
 
-    /// The image without controller-only nodes, for trying out a placement. Never to be published.
+    /// Returns the image without controller-only nodes, for computing a placement. The result must
+    /// never be published.
     public static ClusterImage brokersOf(ClusterImage image) {
         if (!hasControllers(image)) {
             return image;

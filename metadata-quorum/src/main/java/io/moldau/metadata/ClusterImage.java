@@ -12,42 +12,43 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// All metadata at one applied index, but for committed offsets. Immutable; a new image shares all
-/// that did not change with the one before.
+/// All metadata except committed offsets, as of one applied log index. Immutable; a new image
+/// shares all unchanged structures with its predecessor.
 public final class ClusterImage {
-    /// Leader of the quorum is not known.
+    /// The controller ID while the leader of the quorum is unknown.
     public static final int NO_CONTROLLER = -1;
 
-    /// Producer ids that one [MetadataCommand.AllocateProducerIds] hands out.
+    /// The number of producer IDs that one [MetadataCommand.AllocateProducerIds] allocates.
     public static final int PRODUCER_ID_BLOCK = 1000;
 
-    /// What this build can do, see [FeatureLevel].
+    /// The highest feature level that this build supports; see [FeatureLevel].
     public static final int FEATURE_LEVEL = FeatureLevel.NEWEST;
 
-    /// Since which transactions are served.
+    /// The first feature level that supports transactions.
     public static final int TRANSACTIONS_LEVEL = 2;
 
-    /// Since which users, access rules and quotas are kept.
+    /// The first feature level that supports users, ACLs and quotas.
     public static final int SECURITY_LEVEL = 3;
 
-    /// Since which groups of KIP-848 are served.
+    /// The first feature level that supports consumer groups (KIP-848).
     public static final int CONSUMER_GROUPS_LEVEL = 3;
 
-    /// From this level on a command may take 8 MiB instead of 2 MiB.
+    /// The first feature level at which the maximum size of a command is 8 MiB instead of 2 MiB.
     public static final int LARGE_COMMANDS_LEVEL = 5;
 
     /// The level from which every transaction starts with a command, and pending transactional
     /// offsets are ordered with the other commands of their group.
     public static final int ORDERED_TRANSACTIONS_LEVEL = 5;
 
-    /// What every cluster can do.
+    /// The initial feature level, which every release supports.
     static final int FIRST_FEATURE_LEVEL = 1;
 
     static final ClusterImage EMPTY = new ClusterImage(Parts.EMPTY, 0, NO_CONTROLLER);
 
-    /// What is replicated, and nothing else: two nodes at one index have equal parts.
+    /// The replicated part of the image. It is equal on any two nodes at the same applied index.
     ///
-    /// @param dottedNames topics with a '.' or '_' in their name, by the name with all '.' made '_'
+    /// @param dottedNames the names of topics that contain '.' or '_', keyed by the name with each
+    ///     '.' replaced by '_'
     record Parts(
             String clusterId,
             int featureLevel,
@@ -95,32 +96,32 @@ public final class ClusterImage {
         this.controllerId = controllerId;
     }
 
-    /// The image of a cluster that does not exist yet.
+    /// Returns the image to which no command has been applied.
     public static ClusterImage empty() {
         return EMPTY;
     }
 
-    /// The same metadata, seen at a later index.
+    /// Returns the same metadata with a later applied index.
     public ClusterImage at(long index) {
         return index == appliedIndex ? this : new ClusterImage(parts, index, controllerId);
     }
 
-    /// The same metadata, with `id` leading the quorum. Who leads is not replicated here: each node
-    /// learns it from the quorum itself.
+    /// Returns the same metadata with `id` as the controller. The controller ID is not replicated:
+    /// each node learns it from the quorum.
     public ClusterImage withController(int id) {
         return id == controllerId ? this : new ClusterImage(parts, appliedIndex, id);
     }
 
-    /// False if only the index moved. Compares by identity: parts that no command changed are
-    /// shared.
+    /// Returns false if at most the applied index differs. Compares by identity, because unchanged
+    /// parts are shared.
     @SuppressWarnings("ReferenceEquality")
     public boolean differsFrom(ClusterImage other) {
         return parts != other.parts || controllerId != other.controllerId;
     }
 
-    /// What happened to topics since `earlier`. Costs nothing when nothing did, and else one look
-    /// at every topic.
-    @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
+    /// Returns the topics that were created, changed or deleted since `earlier`. Takes constant
+    /// time if there are none, and is otherwise linear in the number of topics.
+    @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
     public List<TopicChange> topicChangesSince(ClusterImage earlier) {
         if (parts.topics == earlier.parts.topics) {
             return List.of();
@@ -140,9 +141,10 @@ public final class ClusterImage {
         return changes;
     }
 
-    /// Resources whose overrides changed since `earlier`, those that lost their last one included.
-    /// Costs nothing when nothing did, and else one look at every resource that has an override.
-    @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
+    /// Returns the resources whose overrides changed since `earlier`, including those whose last
+    /// override was deleted. Takes constant time if there are none, and is otherwise linear in the
+    /// number of resources with overrides.
+    @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
     public Set<ConfigResource> configChangesSince(ClusterImage earlier) {
         if (parts.configs == earlier.parts.configs) {
             return Set.of();
@@ -161,34 +163,34 @@ public final class ClusterImage {
         return changed;
     }
 
-    /// Empty until the cluster is named.
+    /// Returns the cluster ID, or an empty string until it is set.
     public String clusterId() {
         return parts.clusterId;
     }
 
-    /// Index of the last log entry that is in this image.
+    /// Returns the index of the last log entry applied to this image.
     public long appliedIndex() {
         return appliedIndex;
     }
 
-    /// What every node of the cluster can do, for good: it never falls.
+    /// Returns the finalized feature level, which every node supports. It never decreases.
     public int featureLevel() {
         return parts.featureLevel;
     }
 
-    /// Whether no node has started twice yet, hence none with another version: each registration
-    /// has an epoch of its own, counted from 1.
+    /// Returns true if no node has registered twice, and therefore none has restarted with a
+    /// different version. Each registration takes the next node epoch, starting at 1.
     public boolean isNew() {
         return nodes().values().stream().allMatch(node -> node.nodeEpoch() <= nodes().size());
     }
 
-    /// Whether `level` is a matter of moments: a new cluster raises its own when its nodes are
-    /// there.
+    /// Returns true if `level` will be finalized shortly: a new cluster raises its feature level
+    /// automatically once its nodes have registered.
     public boolean isAboutToReach(int level) {
         return isNew() && nodes().values().stream().allMatch(node -> node.featureLevel() >= level);
     }
 
-    /// The node that leads the metadata quorum, or [#NO_CONTROLLER].
+    /// Returns the ID of the leader of the metadata quorum, or [#NO_CONTROLLER].
     public int controllerId() {
         return controllerId;
     }
@@ -197,7 +199,7 @@ public final class ClusterImage {
         return parts.nodes;
     }
 
-    /// The registered nodes without the controller-only ones.
+    /// Returns the registered nodes that are not controller-only.
     public List<NodeImage> brokers() {
         return parts.nodes.values().stream().filter(NodeImage::isBroker).toList();
     }
@@ -230,13 +232,13 @@ public final class ClusterImage {
                 : image.partitions().get(partition);
     }
 
-    /// Overrides of a resource; empty when there are none. The name of a BROKER resource is the
-    /// node id, or empty for what holds for all nodes.
+    /// Returns the configuration overrides of a resource, or an empty map. The name of a BROKER
+    /// resource is the node ID, or empty for the cluster-wide defaults.
     public Map<String, String> configs(ConfigResource resource) {
         return parts.configs.getOrDefault(resource, HashTreePMap.empty());
     }
 
-    /// Every resource that has an override.
+    /// Returns all resources that have an override.
     public Set<ConfigResource> configResources() {
         return parts.configs.keySet();
     }
@@ -245,13 +247,13 @@ public final class ClusterImage {
         return parts.groups.get(id);
     }
 
-    /// Groups whose state was saved; groups with committed offsets alone are in
+    /// Returns the IDs of the saved classic groups. Groups that have only committed offsets are in
     /// [CommittedOffsets#groups()].
     public Collection<String> groupIds() {
         return parts.groups.keySet();
     }
 
-    /// Groups of KIP-848 by their id. None of them is among [#groupIds()].
+    /// Returns the consumer groups (KIP-848) by group ID. None of them is in [#groupIds()].
     public Map<String, ConsumerGroupImage> consumerGroups() {
         return parts.consumerGroups;
     }
@@ -264,7 +266,7 @@ public final class ClusterImage {
         return parts.transactions;
     }
 
-    /// Users by their name.
+    /// Returns the users by name.
     public Map<String, UserImage> users() {
         return parts.users;
     }
@@ -273,7 +275,8 @@ public final class ClusterImage {
         return parts.users.get(name);
     }
 
-    /// Delegation tokens by their id, those that have expired a short while ago included.
+    /// Returns the delegation tokens by ID, including expired tokens that have not been removed
+    /// yet.
     public Map<String, TokenImage> tokens() {
         return parts.tokens;
     }
@@ -282,8 +285,8 @@ public final class ClusterImage {
         return parts.accessRules;
     }
 
-    /// What each client may use of the cluster's nodes, by whom it is for. The same object for as
-    /// long as no command changes any.
+    /// Returns the client quotas by entity. Returns the same instance until a command changes a
+    /// quota.
     public Map<QuotaEntity, ? extends Map<QuotaKey, Double>> quotas() {
         return parts.quotas;
     }

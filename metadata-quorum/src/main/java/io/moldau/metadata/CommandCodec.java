@@ -53,20 +53,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Commands to and from their contract. What is decoded equals what was encoded.
+/// Converts commands to and from their protobuf messages. Decoding an encoded command returns an
+/// equal command.
 public final class CommandCodec {
     private static final int JOINT_CHANGES_SINCE = 2;
 
     private CommandCodec() {}
 
-    /// The form in which `command` goes into the log of a cluster that has reached `featureLevel`.
+    /// Returns the representation of `command` to write to the log of a cluster at `featureLevel`.
     public static MetadataCommand formOf(MetadataCommand command, int featureLevel) {
         return command instanceof CommitOffsets commit && featureLevel >= OffsetBlock.SINCE_LEVEL
                 ? new CommitBlock(OffsetBlock.of(commit))
                 : command;
     }
 
-    /// Whether the log of a cluster that has reached `featureLevel` takes [ChangeIsrs].
+    /// Returns true if a cluster at `featureLevel` supports [ChangeIsrs].
     public static boolean takesJointChanges(int featureLevel) {
         return featureLevel >= JOINT_CHANGES_SINCE;
     }
@@ -143,7 +144,8 @@ public final class CommandCodec {
         return proto.build();
     }
 
-    /// @throws IllegalArgumentException a command of a later version of Moldau
+    /// @throws IllegalArgumentException if a newer version of Moldau wrote a command that this one
+    ///     does not support
     public static MetadataCommand decode(Command proto) {
         return switch (proto.getKindCase()) {
             case NAME_CLUSTER -> decode(proto.getNameCluster());
@@ -209,8 +211,7 @@ public final class CommandCodec {
             case ALTER_QUOTAS -> QuotaCodec.decode(proto.getAlterQuotas());
             case KIND_NOT_SET ->
                     throw new IllegalArgumentException(
-                            "a metadata command that this version does not know: a newer one wrote"
-                                    + " it");
+                            "unknown metadata command: it was written by a newer version of Moldau");
         };
     }
 
@@ -326,8 +327,7 @@ public final class CommandCodec {
                                 case SUBTRACT -> ConfigOp.SUBTRACT;
                                 case UNRECOGNIZED ->
                                         throw new IllegalArgumentException(
-                                                "a change of configuration that this version does"
-                                                        + " not know: a newer one wrote it");
+                                                "unknown configuration operation: it was written by a newer version of Moldau");
                             },
                             step.hasValue() ? step.getValue() : null,
                             step.hasFallback() ? step.getFallback() : null));

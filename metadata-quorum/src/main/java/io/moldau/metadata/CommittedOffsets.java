@@ -6,24 +6,24 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// Committed offsets, beside the image: written by the apply thread, read by any thread without a
-/// lock.
+/// The committed offsets, which are stored outside the image. The apply thread writes them, and any
+/// thread may read them without a lock.
 ///
-/// A commit is visible here when the future of its submission completes. Reads of several
-/// partitions are not one snapshot: a commit applied meanwhile may show in some of them.
+/// A commit is visible when the future of its submission completes. Reads of several partitions are
+/// not atomic: a concurrent commit may be visible in only some of them.
 public interface CommittedOffsets {
-    /// @return `null` when the group committed nothing for that partition
+    /// @return `null` if the group has no committed offset for the partition
     @Nullable OffsetAndMetadata get(String group, String topic, int partition);
 
-    /// All that a group committed; a copy.
+    /// Returns a copy of all committed offsets of a group.
     Map<TopicPartition, OffsetAndMetadata> all(String group);
 
-    /// Where a group was before, oldest first; the last times only.
+    /// Returns the retained offset history of a group, oldest entry first.
     default List<PastOffsets> past(String group) {
         return List.of();
     }
 
-    /// Groups that have at least one committed offset; a copy.
+    /// Returns a copy of the IDs of the groups that have at least one committed offset.
     Set<String> groups();
 
     /// Returns true if the group has at least one committed offset.

@@ -4,10 +4,12 @@ import java.util.Arrays;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// What one commit says of some partitions of one topic, in columns: a commit of many partitions
-/// makes a handful of objects, and not one for each. Does not change once it is read.
+/// The offsets that one commit contains for some partitions of one topic. They are stored in
+/// columns, so a commit of many partitions allocates a few objects instead of one per partition.
+/// Must not be modified once it is visible to readers.
 final class CommittedRows {
-    /// The rows live as long as one of them is the last for its partition.
+    /// The maximum number of rows. All rows stay in memory while any of them is the latest commit
+    /// of its partition.
     static final int MAX = 64;
 
     private static final int NO_EPOCH = -1;
@@ -39,7 +41,7 @@ final class CommittedRows {
         return rows;
     }
 
-    /// Rows are set one after the other, in order of the partitions.
+    /// Sets one row. Rows must be set in ascending order of partition.
     void set(int row, int partition, long offset, int leaderEpoch, String text) {
         partitions[row] = partition;
         offsets[row] = offset;

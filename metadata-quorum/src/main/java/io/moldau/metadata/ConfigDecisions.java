@@ -16,7 +16,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides changes of configuration. Whether a value is any good the broker has checked before.
+/// Applies configuration changes. The broker validates the values before it submits the command.
 final class ConfigDecisions {
     private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
 
@@ -37,7 +37,7 @@ final class ConfigDecisions {
                 return refused(
                         image,
                         Errors.INVALID_CONFIG,
-                        "No value is given for %s.".formatted(change.name()));
+                        "No value was specified for %s.".formatted(change.name()));
             }
             change(change, after);
         }
@@ -51,8 +51,8 @@ final class ConfigDecisions {
                         : changed);
     }
 
-    /// Another `min.insync.replicas` may end that replicas are eligible; allowing an unclean
-    /// election may bring a leader.
+    /// Re-evaluates the affected partitions: a change of `min.insync.replicas` may clear the ELR,
+    /// and enabling unclean leader election may elect a leader.
     private static ClusterImage withRules(ClusterImage image, ConfigResource resource) {
         if (resource.type() != ConfigResource.Type.TOPIC) {
             return PartitionSweep.over(image, ConfigDecisions::inTrouble, _ -> {});
@@ -74,7 +74,7 @@ final class ConfigDecisions {
             case BROKER_LOGGER, UNKNOWN ->
                     new Outcome.Refused(
                             Errors.INVALID_REQUEST,
-                            "Settings of a %s are not kept by the cluster."
+                            "Configurations of resource type %s are not stored in the cluster metadata."
                                     .formatted(resource.type()));
         };
     }

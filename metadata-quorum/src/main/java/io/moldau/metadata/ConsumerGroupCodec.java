@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.pcollections.HashTreePMap;
 
-/// Groups of KIP-848 to and from their contract.
+/// Converts consumer groups (KIP-848) to and from their protobuf messages.
 final class ConsumerGroupCodec {
     private ConsumerGroupCodec() {}
 
@@ -37,7 +37,7 @@ final class ConsumerGroupCodec {
                 proto.getCoordinatorEpoch());
     }
 
-    /// Members in order of their ids, so that equal groups become equal bytes.
+    /// Sorts the members by ID, so that equal groups are encoded as equal bytes.
     static ConsumerGroup encode(ConsumerGroupImage group) {
         return ConsumerGroup.newBuilder()
                 .setGroupId(group.groupId())

@@ -9,29 +9,28 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// A group of KIP-848 as its coordinator last saved it: what a new coordinator starts from.
+/// A consumer group (KIP-848) as its coordinator last saved it. A new coordinator restores the
+/// group from this state.
 ///
-/// Who is to have which partition in the end is not kept. It is worked out again from who has what.
+/// The target assignment is not stored. It is recomputed from the current assignments.
 ///
-/// @param epoch grows whenever members, subscriptions or topics change
-/// @param stateTimestampMs when the group last got its first member or lost its last one; offset
-///   expiry starts from it
-/// @param members by their id
+/// @param epoch the group epoch, which increases whenever members, subscriptions or topics change
+/// @param stateTimestampMs the time at which the group last became empty or non-empty; offset
+///     expiry is measured from it
+/// @param members the members by member ID
 public record ConsumerGroupImage(
         String groupId, int epoch, long stateTimestampMs, PMap<String, Member> members) {
 
-    /// @param instanceId `group.instance.id` of a static member, or `null`
-    /// @param topics subscribed by name
-    /// @param topicRegex subscribed by a regular expression, or `null`
-    /// @param assignor the one that the member asks for, or `null`
-    /// @param epoch the group's epoch that the member has come to; below 0 for a static member that
-    ///   is away for a while
-    /// @param previousEpoch the one before: an answer may have been lost
-    /// @param partitions those that nobody else may have, be it that the member is asked to let go
-    ///   of them
-    /// @param classic what a member has that speaks the classic protocol; `null` for all others
+    /// @param instanceId the `group.instance.id` of a static member, or `null`
+    /// @param topics the topics subscribed to by name
+    /// @param topicRegex the subscribed regular expression, or `null`
+    /// @param assignor the server-side assignor that the member requested, or `null`
+    /// @param epoch the member epoch; negative for a static member that has left temporarily
+    /// @param previousEpoch the previous member epoch, kept because a response may have been lost
+    /// @param partitions the partitions that the member owns, including those pending revocation
+    /// @param classic the metadata of a member that uses the classic protocol, otherwise `null`
     /// @param assignmentEpochs the member epoch in which each of `partitions` was assigned
-    ///   (KIP-1251); empty if an older node wrote the member
+    ///     (KIP-1251); empty if an older node wrote the member
     public record Member(
             String memberId,
             @Nullable String instanceId,
@@ -48,10 +47,10 @@ public record ConsumerGroupImage(
             @Nullable Classic classic,
             Map<PartitionId, Integer> assignmentEpochs) {}
 
-    /// What a member says of itself in JoinGroup.
+    /// The metadata from a classic member's JoinGroup request.
     public record Classic(int sessionTimeoutMs, List<Protocol> protocols) {}
 
-    /// One way to assign that a member offers, with what the assignor needs to know of it.
+    /// An assignment protocol that a classic member supports, with the member's metadata for it.
     public record Protocol(String name, ByteString metadata) {}
 
     static ConsumerGroupImage empty(String groupId) {

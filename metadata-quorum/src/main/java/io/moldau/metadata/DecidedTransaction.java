@@ -2,12 +2,12 @@ package io.moldau.metadata;
 
 import org.pcollections.PSet;
 
-/// A transaction that has ended, once and for all, and of which not every partition has its marker
-/// yet. The leader of each writes it as soon as it knows of this.
+/// A committed or aborted transaction whose markers have not yet been written to all of its
+/// partitions. Each partition's leader writes the marker as soon as it sees this state.
 ///
-/// @param producer whose records it is made of
-/// @param markerEpoch the epoch of the markers: the next one where that fences the producer
-/// @param unmarked partitions whose leaders have not said that their marker is committed
+/// @param producer the producer ID and epoch of the transaction's records
+/// @param markerEpoch the epoch of the markers; the next epoch if the markers fence the producer
+/// @param unmarked the partitions whose leaders have not yet confirmed that the marker is committed
 public record DecidedTransaction(
         String transactionalId,
         ProducerEpoch producer,

@@ -2,7 +2,8 @@ package io.moldau.metadata;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/// What a command comes to on an image, and the image after it; the same image if it was refused.
+/// The result of applying a command: the resulting image and the outcome. If the command was
+/// rejected, the image is the original instance.
 public record Decision(ClusterImage image, Outcome outcome) {
     private static final Outcome DONE = new Outcome.Done();
 

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when the cluster goes over to what its newer nodes can do.
+/// Applies feature level upgrades, and rejects commands that require a higher level.
 public final class FeatureDecisions {
     private FeatureDecisions() {}
 
@@ -29,7 +29,7 @@ public final class FeatureDecisions {
             return refused(
                     image,
                     Errors.INVALID_UPDATE_VERSION,
-                    "The cluster has reached feature level %s and cannot go back to %s."
+                    "The cluster has reached feature level %s and cannot be downgraded to %s."
                             .formatted(image.featureLevel(), level));
         }
         var oldest =
@@ -43,31 +43,31 @@ public final class FeatureDecisions {
                         image,
                         Errors.INVALID_UPDATE_VERSION,
                         oldest.map(node -> notEverywhere(node, level))
-                                .orElse("No node is registered that could know a feature level."));
+                                .orElse("The feature level cannot be raised because no node is registered."));
     }
 
-    /// Refuses what the cluster cannot keep yet; null if it can. Asked before a command is written
-    /// to the log: a node that does not know it could not go on.
+    /// Returns a rejection if the cluster's feature level does not support the command, otherwise
+    /// null. This must be checked before the command is written to the log, because a node cannot
+    /// continue past a command that it does not support.
     public static Outcome.@Nullable Refused tooEarly(MetadataCommand command, ClusterImage image) {
         return command instanceof SecurityCommand
                         && image.featureLevel() < ClusterImage.SECURITY_LEVEL
                 ? new Outcome.Refused(
                         Errors.UNSUPPORTED_VERSION,
-                        "The cluster keeps users, access rules and quotas once every node has this version and "
-                                + "'moldau cluster upgrade finalize' was run.")
+                        "Users, ACLs and quotas require a higher feature level: upgrade every node to this version, then run 'moldau cluster upgrade finalize'.")
                 : null;
     }
 
     private static String notEverywhere(NodeImage oldest, int level) {
-        return "Node %s knows feature level %s, not %s: upgrade it, or remove it if it is gone."
+        return "Node %s supports feature level %s, not %s: upgrade it, or remove it if it is no longer in use."
                 .formatted(oldest.id(), oldest.featureLevel(), level);
     }
 
-    /// The sentence for a node that cannot follow the cluster any more.
+    /// Returns the error message for a node that does not support the cluster's feature level.
     ///
-    /// @param who the sentence's subject
+    /// @param who the subject of the sentence, such as "Node 1"
     public static String tooOld(String who, int known, int reached) {
-        return "%s knows feature level %s, but the cluster has reached %s: start it with a newer version of Moldau."
+        return "%s supports feature level %s, but the cluster has reached %s: start it with a newer version of Moldau."
                 .formatted(who, known, reached);
     }
 }

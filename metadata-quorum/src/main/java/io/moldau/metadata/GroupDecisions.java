@@ -16,8 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what coordinators ask for. One that has been succeeded, and does not know it yet, is
-/// refused: its epoch is that of a partition that others lead by now.
+/// Applies the commands of group coordinators. A command from a former coordinator is rejected,
+/// because it carries a stale leader epoch of the group's `__consumer_offsets` partition.
 final class GroupDecisions {
     private static final Outcome ALL_COMMITTED = new Outcome.OffsetsCommitted(List.of());
 
@@ -30,7 +30,8 @@ final class GroupDecisions {
                 : new Decision(image, refusal);
     }
 
-    /// Topics that are gone were deleted while the commit was on its way.
+    /// Returns the outcome of a commit, which lists the topics that were deleted while the commit
+    /// was in flight.
     static Outcome committed(OffsetBlock block, ClusterImage image) {
         List<Uuid> unknown = null;
         for (int i = 0; i < block.topicCount(); i++) {
@@ -74,7 +75,8 @@ final class GroupDecisions {
         return done(new ImageEdit(image).put(before.with(command)).done());
     }
 
-    /// A group that is not there may have had offsets and no members.
+    /// Accepts a group that is not in the image, because it may have committed offsets without ever
+    /// having had members.
     static Decision delete(DeleteGroup command, ClusterImage image) {
         var refusal = coordinatorRefusal(command.group(), command.coordinatorEpoch(), image);
         if (refusal != null) {
@@ -96,7 +98,7 @@ final class GroupDecisions {
         if (topic == null) {
             return new Refused(
                     Errors.NOT_COORDINATOR,
-                    "There is no topic %s that a coordinator could lead a partition of."
+                    "No coordinator is available because the topic %s does not exist."
                             .formatted(Topic.GROUP_METADATA_TOPIC_NAME));
         }
         int number = Utils.abs(group.hashCode()) % topic.partitions().size();
@@ -105,7 +107,7 @@ final class GroupDecisions {
                 ? null
                 : new Refused(
                         Errors.NOT_COORDINATOR,
-                        "Group %s is coordinated in epoch %s of %s-%s, not in epoch %s."
+                        "The coordinator epoch of group %s is %s (the leader epoch of %s-%s), not %s."
                                 .formatted(group, current, topic.name(), number, coordinatorEpoch));
     }
 }

@@ -4,15 +4,16 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A classic group as its coordinator last saved it: what a new coordinator starts from.
+/// A classic group as its coordinator last saved it. A new coordinator restores the group from this
+/// state.
 ///
-/// Committed offsets are not here but in [CommittedOffsets].
+/// Committed offsets are stored separately, in [CommittedOffsets].
 ///
-/// @param generation as in JoinGroup; 0 for a group that never had a generation
-/// @param protocolType such as `consumer`; empty when unknown
-/// @param protocolName the chosen assignor, or `null`
-/// @param leaderId member id of the leader, or `null`
-/// @param stateTimestampMs when the group last changed state; offset expiry starts from it
+/// @param generation the generation ID; 0 if the group has never completed a rebalance
+/// @param protocolType the protocol type, such as `consumer`; empty if unknown
+/// @param protocolName the selected assignor, or `null`
+/// @param leaderId the member ID of the group leader, or `null`
+/// @param stateTimestampMs the time of the last state change; offset expiry is measured from it
 public record GroupImage(
         String groupId,
         int generation,
@@ -22,8 +23,8 @@ public record GroupImage(
         long stateTimestampMs,
         List<Member> members) {
 
-    /// @param instanceId `group.instance.id` of a static member, or `null`
-    /// @param subscription the member's metadata for the chosen protocol
+    /// @param instanceId the `group.instance.id` of a static member, or `null`
+    /// @param subscription the member's metadata for the selected protocol
     public record Member(
             String memberId,
             @Nullable String instanceId,

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// Makes one image out of another. What is not touched stays shared.
+/// Builds a new image from an existing one. Unchanged structures are shared.
 final class ImageEdit {
     private final ClusterImage base;
     private String clusterId;
@@ -52,8 +52,9 @@ final class ImageEdit {
         quotas = parts.quotas();
     }
 
-    /// '.' and '_' are the same in the names of metrics, hence topics that differ in nothing else
-    /// may not stand side by side.
+    /// Returns the key under which topic names collide, or null if the name contains neither '.'
+    /// nor '_'. Metric names do not distinguish these characters, so two topics must not differ
+    /// only in them.
     static @Nullable String dottedKey(String topic) {
         return topic.indexOf('.') < 0 && topic.indexOf('_') < 0 ? null : topic.replace('.', '_');
     }
@@ -69,13 +70,13 @@ final class ImageEdit {
     }
 
     ImageEdit lastNodeEpoch(long epoch) {
-        check(epoch >= lastNodeEpoch, "node epoch fell from %s to %s", lastNodeEpoch, epoch);
+        check(epoch >= lastNodeEpoch, "node epoch decreased from %s to %s", lastNodeEpoch, epoch);
         lastNodeEpoch = epoch;
         return this;
     }
 
     ImageEdit nextProducerId(long id) {
-        check(id >= nextProducerId, "producer ids fell from %s to %s", nextProducerId, id);
+        check(id >= nextProducerId, "next producer ID decreased from %s to %s", nextProducerId, id);
         nextProducerId = id;
         return this;
     }
@@ -85,7 +86,7 @@ final class ImageEdit {
         if (before != null) {
             check(
                     node.nodeEpoch() >= before.nodeEpoch(),
-                    "epoch of node %s fell from %s to %s",
+                    "epoch of node %s decreased from %s to %s",
                     node.id(),
                     before.nodeEpoch(),
                     node.nodeEpoch());
@@ -99,7 +100,7 @@ final class ImageEdit {
         return this;
     }
 
-    /// The topic as edited so far.
+    /// Returns the topic including the edits so far.
     @Nullable TopicImage topic(String name) {
         return topics.get(name);
     }
@@ -122,13 +123,14 @@ final class ImageEdit {
         return this;
     }
 
-    /// A node that had heard of a higher epoch, or of more partitions, would never hear of these.
-    @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
+    /// Checks that epochs and the partition count do not decrease. A node that has seen the higher
+    /// values would ignore the update.
+    @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
     private static void checkSuccession(TopicImage before, TopicImage after) {
         int count = before.partitions().size();
         check(
                 after.partitions().size() >= count,
-                "a topic shrank from %s partitions to %s",
+                "partition count decreased from %s to %s",
                 count,
                 after.partitions().size());
         for (int i = 0; i < count; i++) {
@@ -137,13 +139,13 @@ final class ImageEdit {
             if (old != now) {
                 check(
                         now.leaderEpoch() >= old.leaderEpoch(),
-                        "leader epoch of partition %s fell from %s to %s",
+                        "leader epoch of partition %s decreased from %s to %s",
                         i,
                         old.leaderEpoch(),
                         now.leaderEpoch());
                 check(
                         now.partitionEpoch() > old.partitionEpoch(),
-                        "partition %s changed and went from partition epoch %s to %s",
+                        "partition %s changed but its partition epoch did not increase: from %s to %s",
                         i,
                         old.partitionEpoch(),
                         now.partitionEpoch());
@@ -189,7 +191,7 @@ final class ImageEdit {
         return this;
     }
 
-    /// One that was given already is passed over.
+    /// Advances the next producer ID past `id`. Does nothing if `id` was already allocated.
     ImageEdit producerIdTaken(long id) {
         return id < nextProducerId ? this : nextProducerId(id + 1);
     }

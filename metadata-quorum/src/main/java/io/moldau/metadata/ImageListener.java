@@ -1,8 +1,8 @@
 package io.moldau.metadata;
 
-/// Hears of every image that differs from the one before.
+/// A listener that is notified of every image that differs from the previous one.
 @FunctionalInterface
 public interface ImageListener {
-    /// Called on the apply thread, in order: must be quick and must not wait.
+    /// Called on the apply thread, in log order. Must return quickly and must not block.
     void published(ClusterImage before, ClusterImage after);
 }

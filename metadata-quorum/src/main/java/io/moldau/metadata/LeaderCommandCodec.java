@@ -18,7 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/// Those of [CommandCodec]'s commands that change who keeps and who leads a partition.
+/// Converts the commands that change a partition's replicas, ISR or leader to and from their
+/// protobuf messages.
 final class LeaderCommandCodec {
     private LeaderCommandCodec() {}
 
@@ -154,8 +155,7 @@ final class LeaderCommandCodec {
                     case UNCLEAN -> ElectionType.UNCLEAN;
                     case UNRECOGNIZED ->
                             throw new IllegalArgumentException(
-                                    "an election that this version does not know: a newer one"
-                                            + " wrote it");
+                                    "unknown election type: it was written by a newer version of Moldau");
                 },
                 proto.getAll() ? null : List.copyOf(topics));
     }

@@ -19,7 +19,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides who is in sync, and who leads when someone asks for an election.
+/// Applies ISR changes and requested leader elections.
 final class LeaderDecisions {
     private LeaderDecisions() {}
 
@@ -29,7 +29,7 @@ final class LeaderDecisions {
         return new Decision(edit.done(), outcome);
     }
 
-    /// Costs a look at each partition, and one new list for each topic.
+    /// Applies the changes in order, copying the partition list of each affected topic only once.
     static Decision changeIsrs(ChangeIsrs joint, ClusterImage image) {
         var edit = new PartitionsEdit(image);
         var outcomes = new ArrayList<Outcome>(joint.changes().size());
@@ -109,7 +109,8 @@ final class LeaderDecisions {
                 "The leader epoch is %s, not %s.".formatted(partition.leaderEpoch(), asked));
     }
 
-    /// Whoever stays keeps the place; once someone joins, all stand in order of their ids.
+    /// Keeps the existing order if the ISR only shrinks. If a replica joins, the ISR is sorted by
+    /// node ID.
     private static List<Integer> ordered(List<IsrMember> members, PartitionImage partition) {
         var ids = members.stream().map(IsrMember::nodeId).sorted().toList();
         return partition.isr().containsAll(ids)
@@ -134,7 +135,7 @@ final class LeaderDecisions {
                 || new HashSet<>(isr).size() != isr.size()) {
             return new Refused(
                     Errors.INVALID_REQUEST,
-                    "ISR %s does not fit leader %s and replicas %s."
+                    "ISR %s is invalid for leader %s and replicas %s."
                             .formatted(isr, partition.leader(), partition.replicas()));
         }
         for (var member : command.isr()) {
@@ -146,23 +147,24 @@ final class LeaderDecisions {
         return null;
     }
 
-    /// A leader that is about to stop may still bring in the one that will take over.
+    /// Checks that a node may be in the ISR. A leader in controlled shutdown may stay in it, so
+    /// that it can add the replica that will take over.
     private static @Nullable Refused memberRefusal(
             IsrMember member, int leader, ClusterImage image) {
         var node = image.node(member.nodeId());
         if (node == null || node.fenced()) {
             return new Refused(
-                    Errors.INELIGIBLE_REPLICA, "Node %s is not alive.".formatted(member.nodeId()));
+                    Errors.INELIGIBLE_REPLICA, "Node %s is fenced or not registered.".formatted(member.nodeId()));
         }
         if (node.nodeEpoch() != member.nodeEpoch()) {
             return new Refused(
                     Errors.INELIGIBLE_REPLICA,
-                    "Node %s is in epoch %s; it was in sync in epoch %s."
+                    "Node %s has epoch %s, but the proposed ISR has it in epoch %s."
                             .formatted(node.id(), node.nodeEpoch(), member.nodeEpoch()));
         }
         return node.shuttingDown() && node.id() != leader
                 ? new Refused(
-                        Errors.INELIGIBLE_REPLICA, "Node %s is about to stop.".formatted(node.id()))
+                        Errors.INELIGIBLE_REPLICA, "Node %s is in controlled shutdown.".formatted(node.id()))
                 : null;
     }
 
@@ -195,7 +197,7 @@ final class LeaderDecisions {
             ClusterImage image,
             ImageEdit edit,
             List<PartitionAnswer> answers) {
-        // A topic may be named more than once, hence not the one of the image.
+        // A request may list a topic more than once, so read it from the edit instead of the image.
         var topic = edit.topic(asked.topic());
         if (topic == null) {
             for (int partition : asked.partitions()) {
@@ -240,7 +242,7 @@ final class LeaderDecisions {
         }
     }
 
-    /// Why the election cannot be, or need not be; `null` if it can.
+    /// Returns the error if the election is impossible or unnecessary, otherwise `null`.
     private static @Nullable PartitionAnswer notNow(
             ElectionType type,
             String topic,
@@ -262,13 +264,13 @@ final class LeaderDecisions {
         if (partition.leader() == preferred) {
             return new Refused(
                     Errors.ELECTION_NOT_NEEDED,
-                    "Node %s, the preferred one, leads already.".formatted(preferred));
+                    "The preferred replica, node %s, is already the leader.".formatted(preferred));
         }
         return partition.isr().contains(preferred) && rules.eligible(preferred)
                 ? null
                 : new Refused(
                         Errors.PREFERRED_LEADER_NOT_AVAILABLE,
-                        "Node %s, the preferred one, is not alive and in sync."
+                        "The preferred replica, node %s, is not available or not in the ISR."
                                 .formatted(preferred));
     }
 
@@ -276,13 +278,13 @@ final class LeaderDecisions {
         if (partition.leader() != PartitionImage.NO_LEADER) {
             return new Refused(
                     Errors.ELECTION_NOT_NEEDED,
-                    "Node %s leads already.".formatted(partition.leader()));
+                    "Node %s is already the leader.".formatted(partition.leader()));
         }
         return partition.replicas().stream().anyMatch(rules::eligible)
                 ? null
                 : new Refused(
                         Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                        "None of the replicas %s is alive.".formatted(partition.replicas()));
+                        "None of the replicas %s is available.".formatted(partition.replicas()));
     }
 
     static PartitionAnswer unknown(String topic, int partition) {

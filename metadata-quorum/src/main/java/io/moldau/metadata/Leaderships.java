@@ -1,10 +1,11 @@
 package io.moldau.metadata;
 
-/// What nodes lead, counted.
+/// Counts the partitions that a node leads.
 public final class Leaderships {
     private Leaderships() {}
 
-    /// Partitions that the node leads and that another replica, being alive, may take over soon.
+    /// Returns the number of partitions that the node leads and that have another replica on an
+    /// eligible node, which may take over soon.
     public static int waiting(int nodeId, ClusterImage image) {
         int waiting = 0;
         for (var topic : image.topics()) {

@@ -9,37 +9,41 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/// What an operator, a node or a coordinator asks for. Carries all that deciding needs, time and
-/// luck included.
+/// A metadata change requested by an operator, a node or a coordinator. A command carries all
+/// inputs needed to apply it deterministically, including the time and random seeds.
 public sealed interface MetadataCommand {
 
-    /// The first command of every cluster: gives it its name. A second name is refused.
+    /// Sets the cluster ID. This is the first command of every cluster; a different ID is rejected
+    /// afterwards.
     record NameCluster(String clusterId) implements MetadataCommand {}
 
-    /// The cluster goes over to what a higher feature level allows, if every registered node knows
-    /// that level. There is no way back.
+    /// Finalizes a higher feature level if every registered node supports it. The level cannot be
+    /// lowered again.
     ///
-    /// @param clusterId the cluster's. Nodes of the first release take the command for another
-    ///   [NameCluster], which changes nothing: one that comes back while this is decided survives
+    /// @param clusterId the current cluster ID. Nodes of the first release decode this command as a
+    ///     repeated [NameCluster], which has no effect, so a node that restarts with that release
+    ///     while the command is in flight does not fail
     record RaiseFeatureLevel(String clusterId, int level) implements MetadataCommand {}
 
-    /// Written by each controller of a cluster that has left the first feature level. Changes
-    /// nothing: it is there for nodes that do not know it. They cannot read it and stop, where they
-    /// would otherwise go on with another state than the others.
+    /// Written by each new controller of a cluster above the first feature level. It has no effect,
+    /// except that nodes that do not support it fail to decode it and stop. Otherwise their state
+    /// would silently diverge.
     record RequireFeatureLevel(int level) implements MetadataCommand {}
 
-    /// A node has started. It gets a new node epoch, leaves all that its former life led, and stays
-    /// fenced until the controller finds it caught up; the only node of a cluster is unfenced at
-    /// once. The same incarnation twice changes nothing, so a retry is safe.
+    /// Registers a node after it has started. The node gets a new node epoch, loses the leaderships
+    /// of its previous incarnation, and stays fenced until the controller sees that it has caught
+    /// up. The only node of a cluster is unfenced immediately. Registering the same incarnation
+    /// again has no effect, so retries are safe.
     ///
-    /// @param incarnation drawn anew by every start of the process
-    /// @param directoryId drawn once for each metadata directory: a new one means that the disk is
-    ///   another one, and that nothing the node had kept is there
-    /// @param clusterAddress where other nodes reach it; `null` for a node that has no others
-    /// @param featureLevel the highest level of commands that the node can decide
-    /// @param knownEpoch the newest epoch under its id that the node has seen, or -1. A
-    ///   registration of a former life that arrives late is behind by then, and refused
-    /// @param clean true if all that the node had acknowledged is on its disk still
+    /// @param incarnation a random ID generated at every start of the process
+    /// @param directoryId a random ID generated once per metadata directory; a new one means that
+    ///     the disk was replaced and the node's data is lost
+    /// @param clusterAddress the address for connections from other nodes; `null` for a standalone
+    ///     node
+    /// @param featureLevel the highest feature level that the node supports
+    /// @param knownEpoch the latest epoch of this node ID that the node has seen, or -1. A delayed
+    ///     registration from an earlier incarnation has a stale value and is rejected
+    /// @param clean true if all records that the node acknowledged are still on its disk
     record RegisterNode(
             int nodeId,
             Uuid incarnation,
@@ -52,7 +56,7 @@ public sealed interface MetadataCommand {
             boolean clean)
             implements MetadataCommand {
 
-        /// A node that has no others around it.
+        /// Creates the registration of a standalone node.
         public static RegisterNode lone(
                 int nodeId,
                 Uuid incarnation,
@@ -73,27 +77,33 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /// A node has caught up and may lead: partitions without a leader that it may lead get it.
+    /// Unfences a node that has caught up. It becomes the leader of the leaderless partitions that
+    /// it is eligible to lead.
     record UnfenceNode(int nodeId, long nodeEpoch) implements MetadataCommand {}
 
-    /// A node is gone or silent. It leaves every ISR, and what it led gets other leaders.
+    /// Fences a node that has stopped or timed out. It is removed from every ISR, and new leaders
+    /// are elected for its partitions.
     record FenceNode(int nodeId, long nodeEpoch) implements MetadataCommand {}
 
-    /// A node is about to stop: what it leads moves to others that are in sync. May be asked again
-    /// until nothing waits.
+    /// Starts the controlled shutdown of a node: its leaderships move to other in-sync replicas.
+    /// May be repeated until no transfer is pending.
     record BeginShutdown(int nodeId, long nodeEpoch) implements MetadataCommand {}
 
-    /// Forgets a node. Partitions keep it among their replicas until they are reassigned.
+    /// Unregisters a node. It remains in the replica lists of its partitions until they are
+    /// reassigned.
     record UnregisterNode(int nodeId) implements MetadataCommand {}
 
-    /// An operator takes a node's vote in the metadata quorum for good, or lets it vote again.
+    /// Prevents a node from being a voter of the metadata quorum, or allows it again. The setting
+    /// persists across restarts.
     record ObserveOnly(int nodeId, boolean observerOnly) implements MetadataCommand {}
 
-    /// @param topicId drawn by the sender
-    /// @param assignment replicas by partition, the first one preferred; empty to have
-    ///   `partitionCount` partitions of `replicationFactor` replicas placed
-    /// @param configs already checked by the broker
-    /// @param seed luck for the placement
+    /// Creates a topic.
+    ///
+    /// @param topicId a random ID generated by the sender
+    /// @param assignment the replicas of each partition, preferred leader first; empty to place
+    ///     `partitionCount` partitions with `replicationFactor` replicas automatically
+    /// @param configs the topic's overrides, already validated by the broker
+    /// @param seed the random seed for the placement
     record CreateTopic(
             String name,
             Uuid topicId,
@@ -104,7 +114,7 @@ public sealed interface MetadataCommand {
             long seed)
             implements MetadataCommand {
 
-        /// A topic whose replicas are to be placed.
+        /// Creates the command for a topic whose replicas are placed automatically.
         public static CreateTopic placed(
                 String name,
                 Uuid topicId,
@@ -126,26 +136,29 @@ public sealed interface MetadataCommand {
     /// Deletes a topic, its configuration and every offset committed for it.
     record DeleteTopic(Uuid topicId) implements MetadataCommand {}
 
-    /// @param newTotal partitions that the topic shall have, the present ones included
-    /// @param assignment replicas of the added partitions; empty to have them placed
+    /// Adds partitions to a topic.
+    ///
+    /// @param newTotal the new partition count, including the existing partitions
+    /// @param assignment the replicas of the added partitions; empty to place them automatically
     record CreatePartitions(String topic, int newTotal, List<List<Integer>> assignment, long seed)
             implements MetadataCommand {}
 
-    /// Changes the overrides of one resource, already checked by the broker.
+    /// Changes the configuration overrides of one resource. The broker has already validated them.
     ///
-    /// @param replaceAll forget every override that `changes` does not set (the old AlterConfigs)
+    /// @param replaceAll true to delete every override that `changes` does not set, as the
+    ///     non-incremental AlterConfigs request does
     record AlterConfigs(ConfigResource resource, List<ConfigChange> changes, boolean replaceAll)
             implements MetadataCommand {}
 
-    /// Hands a block of [ClusterImage#PRODUCER_ID_BLOCK] producer ids to a node.
+    /// Allocates a block of [ClusterImage#PRODUCER_ID_BLOCK] producer IDs to a node.
     record AllocateProducerIds(int nodeId, long nodeEpoch) implements MetadataCommand {}
 
-    /// Commits offsets of one group. Topics that are gone by then are named in the outcome.
+    /// Commits offsets of one group. The outcome lists the topics that no longer exist.
     ///
-    /// @param expireTimestampMs when the offsets expire by the client's own wish (OffsetCommit
-    ///   v2–4), or -1
-    /// @param coordinatorEpoch leader epoch of the group's partition of `__consumer_offsets` in
-    ///   which the sender coordinates it, or [#ANY_COORDINATOR]
+    /// @param expireTimestampMs the expiry time that the client requested (OffsetCommit v2–4), or
+    ///     -1
+    /// @param coordinatorEpoch the leader epoch of the group's `__consumer_offsets` partition in
+    ///     which the sender is the coordinator, or [#ANY_COORDINATOR]
     record CommitOffsets(
             String group,
             long commitTimestampMs,
@@ -154,32 +167,32 @@ public sealed interface MetadataCommand {
             int coordinatorEpoch)
             implements MetadataCommand {}
 
-    /// The same as [CommitOffsets], as it travels since feature level 2.
+    /// The compact representation of [CommitOffsets], used from feature level 2.
     record CommitBlock(OffsetBlock offsets) implements MetadataCommand {}
 
-    /// Forgets committed offsets of one group. What is not there is no error.
+    /// Deletes committed offsets of one group. Offsets that do not exist are ignored.
     ///
-    /// @param coordinatorEpoch as in [CommitOffsets]
+    /// @param coordinatorEpoch see [CommitOffsets]
     record DeleteOffsets(String group, List<TopicPartitions> topics, int coordinatorEpoch)
             implements MetadataCommand {}
 
-    /// Keeps a group's state as its coordinator decided it.
+    /// Saves the state of a classic group.
     ///
-    /// @param coordinatorEpoch as in [CommitOffsets]
+    /// @param coordinatorEpoch see [CommitOffsets]
     record SaveGroup(GroupImage group, int coordinatorEpoch) implements MetadataCommand {}
 
-    /// Forgets a group and its committed offsets.
+    /// Deletes a group and its committed offsets.
     ///
-    /// @param coordinatorEpoch as in [CommitOffsets]
+    /// @param coordinatorEpoch see [CommitOffsets]
     record DeleteGroup(String group, int coordinatorEpoch) implements MetadataCommand {}
 
-    /// Keeps what has changed in a group of KIP-848 since its coordinator last said so. Begins the
-    /// group where there is none, and takes the place of a classic one.
+    /// Saves the changes to a consumer group (KIP-848) since its coordinator last saved it. Creates
+    /// the group if it does not exist, and replaces a classic group with the same ID.
     ///
-    /// @param epoch of the group, see [ConsumerGroupImage]
-    /// @param removed ids of members that are gone
-    /// @param isWhole the group has no members but `changed`
-    /// @param coordinatorEpoch as in [CommitOffsets]
+    /// @param epoch the group epoch; see [ConsumerGroupImage]
+    /// @param removed the IDs of the removed members
+    /// @param isWhole true if `changed` contains all members of the group
+    /// @param coordinatorEpoch see [CommitOffsets]
     record ChangeConsumerGroup(
             String group,
             int epoch,
@@ -190,51 +203,54 @@ public sealed interface MetadataCommand {
             int coordinatorEpoch)
             implements MetadataCommand {}
 
-    /// A leader reports who is in sync. Ends a reassignment once its target is.
+    /// Changes a partition's ISR as its leader proposes, like Kafka's AlterPartition request.
+    /// Completes a reassignment once the target replicas are in sync.
     ///
-    /// @param leaderEpoch the epoch in which the sender leads
-    /// @param partitionEpoch as the sender knows it; a stale one is refused
+    /// @param leaderEpoch the sender's leader epoch
+    /// @param partitionEpoch the partition epoch known to the sender; a stale one is rejected
     record ChangeIsr(
             Uuid topicId, int partition, int leaderEpoch, int partitionEpoch, List<IsrMember> isr)
             implements MetadataCommand {}
 
-    /// What leaders of one node report at a time, decided as if one came after the other. So
-    /// [ChangeIsr]s travel that wait together, since feature level 2.
+    /// Several [ChangeIsr] commands from one node, applied as if they were submitted in order. From
+    /// feature level 2, commands that are queued together are batched in this form.
     record ChangeIsrs(List<ChangeIsr> changes) implements MetadataCommand {}
 
-    /// A node cannot use its replica of a partition: the disk failed or is full, or the records are
-    /// damaged. The replica leaves the ISR, and another leads if there is one that may.
+    /// Removes a replica from the ISR at the request of its node, because the disk failed or is
+    /// full, or the log is corrupt. If it was the leader, another eligible replica is elected if
+    /// there is one.
     ///
-    /// One that has lost something asks again once it is out: then the leader epoch ends, and the
-    /// next one, be it the same node's, knows nothing of what the replica had before.
+    /// A replica that has lost records repeats the command after it has left the ISR. That bumps
+    /// the leader epoch, so the leader discards the replica's earlier progress even if leadership
+    /// does not move.
     ///
-    /// @param leaderEpoch as the sender knows it; another one is refused
-    /// @param lost true if something that the replica had acknowledged may be gone
+    /// @param leaderEpoch the leader epoch known to the sender; any but the current one is rejected
+    /// @param lost true if the replica may have lost records that it had acknowledged
     record GiveUpReplica(
             int nodeId, long nodeEpoch, Uuid topicId, int partition, int leaderEpoch, boolean lost)
             implements MetadataCommand {}
 
-    /// Asks for leaders, of some partitions or of all.
+    /// Runs leader elections for some or all partitions.
     ///
-    /// @param topics `null` for every partition of the cluster
+    /// @param topics the partitions, or `null` for all partitions of the cluster
     record ElectLeaders(ElectionType type, @Nullable List<TopicPartitions> topics)
             implements MetadataCommand {}
 
-    /// Moves partitions to other nodes, or calls off such moves.
+    /// Starts or cancels partition reassignments.
     record AlterReassignments(List<Reassignment> reassignments) implements MetadataCommand {}
 
-    /// A producer takes a transactional id, for the first time or once more. Whoever had it is
-    /// fenced, and a transaction that is open is aborted.
+    /// Assigns a producer ID and epoch to a transactional ID. Fences the previous producer with
+    /// this transactional ID and aborts its open transaction.
     ///
-    /// @param known who the producer is already, if it only wants its next epoch; null for a new
-    ///   one
-    /// @param nowMs wall-clock time
+    /// @param known the producer's current ID and epoch if it requests an epoch bump (KIP-360);
+    ///     null for a new producer
+    /// @param nowMs the wall-clock time
     record BeginProducer(
             String transactionalId, int timeoutMs, @Nullable ProducerEpoch known, long nowMs)
             implements MetadataCommand {}
 
-    /// A transaction is to write to some partitions, and to commit offsets of some groups. Begins
-    /// it if none is open.
+    /// Adds partitions and consumer groups to a transaction, like Kafka's AddPartitionsToTxn and
+    /// AddOffsetsToTxn requests. Starts a transaction if none is open.
     record JoinTransaction(
             String transactionalId,
             ProducerEpoch producer,
@@ -243,9 +259,10 @@ public sealed interface MetadataCommand {
             long nowMs)
             implements MetadataCommand {}
 
-    /// Offsets that are committed if the transaction is.
+    /// Adds offsets that take effect if the transaction commits.
     ///
-    /// @param joins whether the group becomes part of the transaction by this; else it must be
+    /// @param joins true to add the group to the transaction implicitly; if false, it must have
+    ///     been added before
     record CommitInTransaction(
             String transactionalId,
             ProducerEpoch producer,
@@ -254,10 +271,11 @@ public sealed interface MetadataCommand {
             long nowMs)
             implements MetadataCommand {}
 
-    /// Ends a transaction. The offsets in it hold from now on, or never; its records do for readers
-    /// of committed ones as soon as the leaders of their partitions have written the markers.
+    /// Commits or aborts a transaction. Its offsets take effect or are discarded immediately. Its
+    /// committed records become visible to `read_committed` consumers once the partition leaders
+    /// have written the markers.
     ///
-    /// @param nextEpoch whether the producer goes on in its next epoch, and is fenced in this one
+    /// @param nextEpoch true to bump the producer epoch, which fences the current one (KIP-890)
     record EndTransaction(
             String transactionalId,
             ProducerEpoch producer,
@@ -266,90 +284,92 @@ public sealed interface MetadataCommand {
             long nowMs)
             implements MetadataCommand {}
 
-    /// Leaders have written the markers of ended transactions, and they are committed.
+    /// Confirms that partition leaders have written transaction markers and that these are
+    /// committed.
     record NoteMarkers(List<Marker> markers) implements MetadataCommand {}
 
-    /// Forgets producers that have done nothing since `unusedSinceMs`.
+    /// Removes transactional IDs that have been inactive since `unusedSinceMs`.
     record ForgetProducers(List<String> transactionalIds, long unusedSinceMs)
             implements MetadataCommand {}
 
-    /// Who may come in and what they may do there. A cluster below [ClusterImage#SECURITY_LEVEL]
-    /// refuses all of these, and none may get into its log.
+    /// A change to users, delegation tokens, ACLs or quotas. A cluster below
+    /// [ClusterImage#SECURITY_LEVEL] rejects these commands, and they must not be written to its
+    /// log.
     sealed interface SecurityCommand extends MetadataCommand {}
 
-    /// Gives a user credentials, or takes them away; who has none left is forgotten. All of it is
-    /// done or nothing.
+    /// Atomically sets and deletes SCRAM credentials of a user. A user without credentials is
+    /// removed.
     ///
-    /// @param taken mechanisms that the user has a credential for
+    /// @param taken the mechanisms whose credentials to delete; each must exist
     record AlterUser(
             String name, Map<ScramMechanism, SaltedCredential> given, Set<ScramMechanism> taken)
             implements SecurityCommand {}
 
-    /// Makes a user whom nobody has made yet. One who is there keeps the credentials, and becomes
-    /// an admin if `user` is one: so every start may ask for it.
+    /// Creates a user if it does not exist. An existing user keeps its credentials, and becomes an
+    /// admin if `user` is one. The command can therefore be submitted at every start.
     record EnsureUser(UserImage user) implements SecurityCommand {}
 
-    /// Keeps a new delegation token. Asked twice, it is kept once.
+    /// Stores a new delegation token. Idempotent.
     record IssueToken(TokenImage token) implements SecurityCommand {}
 
-    /// Has a delegation token hold until another time.
+    /// Changes the expiry time of a delegation token.
     ///
-    /// @param expiryTimestampMs null to forget it at once
+    /// @param expiryTimestampMs the new expiry time, or null to remove the token immediately
     record SetTokenExpiry(String tokenId, @Nullable Long expiryTimestampMs)
             implements SecurityCommand {}
 
-    /// Forgets the delegation tokens that had expired by then.
+    /// Removes the delegation tokens that expired before the given time.
     record ForgetTokens(long expiredBeforeMs) implements SecurityCommand {}
 
-    /// Adds a rule of access. One that is there changes nothing.
+    /// Creates an ACL. Has no effect if it already exists.
     record AddAccessRule(AclBinding rule) implements SecurityCommand {}
 
-    /// Forgets a rule of access. One that is not there is no error.
+    /// Deletes an ACL. Has no effect if it does not exist.
     record RemoveAccessRule(AclBinding rule) implements SecurityCommand {}
 
-    /// Changes what one kind of client may use.
+    /// Changes the quotas of one entity.
     record AlterQuotas(QuotaEntity entity, List<QuotaChange> changes) implements SecurityCommand {}
 
-    /// One step of [AlterQuotas].
+    /// One change within [AlterQuotas].
     ///
-    /// @param value null to have no bound any more
+    /// @param value the new limit, or null to remove the quota
     record QuotaChange(QuotaKey key, @Nullable Double value) {}
 
     /// The marker of one transaction in one partition.
     record Marker(ProducerEpoch producer, PartitionId partition) {}
 
-    /// For commands of groups that no coordinator sent.
+    /// The coordinator epoch of group commands that were not sent by a coordinator. Skips the epoch
+    /// check.
     int ANY_COORDINATOR = -1;
 
-    /// @param nodeEpoch of the life of the node that is in sync: one that has restarted since is
-    ///   not
+    /// @param nodeEpoch the epoch of the incarnation that is in sync; a node that has restarted
+    ///     since then is rejected (KIP-903)
     record IsrMember(int nodeId, long nodeEpoch) {}
 
-    /// @param target the replicas to end with, the preferred leader first; `null` calls the
-    ///   reassignment off
+    /// @param target the target replicas, preferred leader first; `null` cancels the reassignment
     record Reassignment(String topic, int partition, @Nullable List<Integer> target) {}
 
-    /// Whom [ElectLeaders] may choose.
+    /// The replicas that [ElectLeaders] may elect.
     enum ElectionType {
         /// The first replica, if it is in sync.
         PREFERRED,
-        /// Any live replica where there is no leader, even if acknowledged records are lost by it.
+        /// Any live replica if the partition has no leader, even if acknowledged records are lost.
         UNCLEAN
     }
 
-    /// Commits of one topic within [CommitOffsets].
+    /// The offsets of one topic within [CommitOffsets].
     record TopicCommits(Uuid topicId, String topic, List<PartitionCommit> partitions) {}
 
-    /// @param leaderEpoch of the last record that was consumed, or -1
+    /// @param leaderEpoch the leader epoch of the last consumed record, or -1
     record PartitionCommit(int partition, long offset, int leaderEpoch, String metadata) {}
 
     /// Some partitions of one topic.
     record TopicPartitions(String topic, List<Integer> partitions) {}
 
-    /// One step of [AlterConfigs].
+    /// One change within [AlterConfigs].
     ///
     /// @param value `null` only for [ConfigOp#DELETE]
-    /// @param fallback what APPEND and SUBTRACT start from when there is no override yet
+    /// @param fallback the value that APPEND and SUBTRACT modify if there is no override yet
     record ConfigChange(
             String name, ConfigOp op, @Nullable String value, @Nullable String fallback) {
         public static ConfigChange set(String name, String value) {

@@ -34,17 +34,19 @@ import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Decides commands. Pure: the outcome depends on the command and the image and on nothing else.
+/// Applies commands to images. It is a pure function: the result depends only on the command and
+/// the image.
 ///
-/// Committed offsets are no part of the image: what a command does to them is [OffsetTable]'s
-/// business, once it is accepted here.
+/// Committed offsets are not part of the image. [OffsetTable] updates them after a command has been
+/// accepted here.
 public final class MetadataMachine {
     private MetadataMachine() {}
 
-    /// Decides `command` on `image`. Every node does so for every command, hence: total, no clock,
-    /// no chance, no I/O.
+    /// Applies `command` to `image`. Every node does this for every command and must get the same
+    /// result, so it must handle any input without throwing, and must not use a clock, randomness
+    /// or I/O.
     ///
-    /// Also the way to answer a "validate only" request: decide, and submit nothing.
+    /// A "validate only" request calls this method without submitting the command.
     public static Decision decide(MetadataCommand command, ClusterImage image) {
         return switch (command) {
             case NameCluster name -> nameCluster(name, image);
@@ -93,7 +95,7 @@ public final class MetadataMachine {
             return Decision.refused(
                     image,
                     Errors.INCONSISTENT_CLUSTER_ID,
-                    "The cluster is %s already; it cannot become %s."
+                    "The cluster ID is already %s and cannot be changed to %s."
                             .formatted(image.clusterId(), command.clusterId()));
         }
         return Decision.done(new ImageEdit(image).clusterId(command.clusterId()).done());

@@ -6,17 +6,18 @@ import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.Outcome.Refused;
 
-/// All that the quorum keeps: the image and, beside it, the committed offsets.
+/// The complete state of the metadata quorum: the image and the committed offsets.
 ///
-/// Changed by the apply thread alone. [#image()] and [#offsets()] may be read by any thread, but
-/// only what was published there holds together: see the quorum.
+/// Only the apply thread modifies it. Any thread may call [#image()] and [#offsets()], but they can
+/// reflect a partly applied log entry. Only the state that the quorum publishes is consistent.
 public final class MetadataState {
     private final OffsetTable offsets = new OffsetTable();
     private volatile ClusterImage image = ClusterImage.empty();
 
-    /// Decides `command` and takes over what it comes to.
+    /// Applies `command` and updates the state if it is accepted.
     ///
-    /// @throws FeatureLevelException this node cannot follow the cluster from here on
+    /// @throws FeatureLevelException if the command finalizes a feature level that this node does
+    ///     not support
     public Outcome apply(MetadataCommand command) {
         var before = image;
         var decided = command instanceof CommitOffsets commit ? block(commit) : command;
@@ -32,15 +33,15 @@ public final class MetadataState {
         return decision.outcome();
     }
 
-    /// Whatever form a commit came in, one way leads into the table.
+    /// Converts a commit to a block, so that both representations take the same code path.
     private static MetadataCommand block(CommitOffsets commit) {
         return new CommitBlock(OffsetBlock.of(commit));
     }
 
-    /// Everything up to the log entry at `index` is applied.
+    /// Records that all log entries up to `index` have been applied.
     public void reached(long index) {
         long before = image.appliedIndex();
-        check(index >= before, "applied index fell from %s to %s", before, index);
+        check(index >= before, "applied index decreased from %s to %s", before, index);
         image = image.at(index);
     }
 
@@ -56,7 +57,7 @@ public final class MetadataState {
         return offsets;
     }
 
-    /// Starts over from what a snapshot held; the offsets were restored one by one before.
+    /// Installs the image of a snapshot. The offsets must already have been restored.
     void restored(ClusterImage restored) {
         image = restored;
     }

@@ -2,22 +2,22 @@ package io.moldau.metadata;
 
 import java.util.concurrent.CompletableFuture;
 
-/// The one port through which handlers, coordinators and replicas read and change the metadata.
-/// Behind it is the quorum, or the simulator. Any thread.
+/// The interface through which request handlers, coordinators and replicas read and change
+/// metadata. It is implemented by the quorum and by the simulator. Thread-safe.
 public interface MetadataStore {
     ClusterImage image();
 
     CommittedOffsets offsets();
 
-    /// Completes once what can be read here is as new as anything that was acknowledged to anyone
-    /// before the call.
+    /// Returns a future that completes once local reads reflect every command that was
+    /// acknowledged, on any node, before this call.
     CompletableFuture<?> barrier();
 
-    /// Completes once the command is durable and its effect can be read here; commands of one
-    /// caller are applied in the order in which they were submitted.
+    /// Submits a command. The future completes once the command is durable and its effect is
+    /// visible to local reads. The commands of one caller are applied in submission order.
     CompletableFuture<Outcome> submit(MetadataCommand command);
 
-    /// Whether somebody decides commands, as far as this node knows.
+    /// Returns true if, as far as this node knows, the quorum has a leader.
     default boolean hasLeader() {
         return true;
     }

@@ -1,6 +1,6 @@
 package io.moldau.metadata;
 
-/// Where a node is reached by the other nodes of its cluster.
+/// The address at which a node accepts connections from the other nodes of its cluster.
 public record NodeAddress(String host, int port) {
     @Override
     public String toString() {

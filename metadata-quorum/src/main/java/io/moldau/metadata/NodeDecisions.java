@@ -16,7 +16,8 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides the life of nodes, and what it means to the partitions that they keep.
+/// Applies node lifecycle commands (registration, fencing, controlled shutdown) and their effects
+/// on the node's partitions.
 final class NodeDecisions {
     private NodeDecisions() {}
 
@@ -68,7 +69,7 @@ final class NodeDecisions {
         if (command.nodeId() < 0) {
             return new Refused(
                     Errors.INVALID_REQUEST,
-                    "A node id cannot be negative, as %s is.".formatted(command.nodeId()));
+                    "The node ID must not be negative, but is %s.".formatted(command.nodeId()));
         }
         if (command.featureLevel() < image.featureLevel()) {
             return new Refused(
@@ -84,13 +85,14 @@ final class NodeDecisions {
         if (command.knownEpoch() < known.nodeEpoch()) {
             return staleEpoch(known, command.knownEpoch());
         }
-        // The same directory cannot be open twice, hence its former process is gone; another one
-        // may well belong to a second node that was given the same id.
+        // A directory cannot be open in two processes, so the same directory ID proves that the
+        // previous process has exited. A different one may belong to a second node configured with
+        // the same ID.
         boolean otherDisk = !known.directoryId().equals(command.directoryId());
         return otherDisk && !known.fenced() && image.nodes().size() > 1
                 ? new Refused(
                         Errors.DUPLICATE_BROKER_REGISTRATION,
-                        "Node id %s belongs to a node with another directory, which is alive."
+                        "Node ID %s is in use by a live node with a different directory ID."
                                 .formatted(known.id()))
                 : null;
     }
@@ -127,7 +129,7 @@ final class NodeDecisions {
         return done(left(fenced, node.id()));
     }
 
-    /// The image after `nodeId` has left every ISR.
+    /// Returns the image with `nodeId` removed from every ISR.
     private static ClusterImage left(ClusterImage image, int nodeId) {
         return PartitionSweep.over(
                 image,
@@ -179,7 +181,7 @@ final class NodeDecisions {
         }
         long first = image.parts().nextProducerId();
         if (first > Long.MAX_VALUE - ClusterImage.PRODUCER_ID_BLOCK) {
-            return refused(image, Errors.UNKNOWN_SERVER_ERROR, "No producer ids are left.");
+            return refused(image, Errors.UNKNOWN_SERVER_ERROR, "All producer IDs have been allocated.");
         }
         return accepted(
                 new ImageEdit(image).nextProducerId(first + ClusterImage.PRODUCER_ID_BLOCK).done(),
@@ -202,7 +204,7 @@ final class NodeDecisions {
     private static Refused staleEpoch(NodeImage node, long asked) {
         return new Refused(
                 Errors.STALE_BROKER_EPOCH,
-                "Node %s is in epoch %s; the request came from epoch %s."
+                "Node %s has epoch %s, but the request has epoch %s."
                         .formatted(node.id(), node.nodeEpoch(), asked));
     }
 }

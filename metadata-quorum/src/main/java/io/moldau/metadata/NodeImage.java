@@ -4,17 +4,17 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// A node as it last registered.
+/// The registration and current state of a node.
 ///
-/// @param nodeEpoch rises with every registration of any node, so no two are alike
-/// @param directoryId of the disk that it keeps its metadata on
-/// @param clusterAddress where other nodes reach it, or `null`
-/// @param fenced true while it may lead nothing and be in no ISR
-/// @param shuttingDown true once it has begun to stop in order: it may keep what it alone leads,
-///   and takes on nothing
+/// @param nodeEpoch unique in the cluster: it increases with every registration of any node
+/// @param directoryId the ID of the node's metadata directory
+/// @param clusterAddress the address for connections from other nodes, or `null`
+/// @param fenced true while the node must not lead a partition or be in an ISR
+/// @param shuttingDown true during controlled shutdown: the node keeps leading partitions for which
+///     it is the only in-sync replica, but gets no new leaderships or ISR memberships
 /// @param observerOnly true if it must not be promoted to a voter of the metadata quorum: it is
-///   broker-only, or an operator removed its vote
-/// @param featureLevel the highest level of commands that it can decide
+///     broker-only, or an operator removed its vote
+/// @param featureLevel the highest feature level that the node supports
 public record NodeImage(
         int id,
         Uuid incarnation,
@@ -28,12 +28,13 @@ public record NodeImage(
         boolean observerOnly,
         int featureLevel) {
 
-    /// True if it may lead partitions and be in their ISR.
+    /// Returns true if the node may become a leader or join an ISR.
     public boolean eligible() {
         return !fenced && !shuttingDown;
     }
 
-    /// False for a controller-only node, which must not be assigned replicas or listed to clients.
+    /// Returns false for a controller-only node, which must not be assigned replicas or listed to
+    /// clients.
     public boolean isBroker() {
         return endpoint(NodeEndpoint.CONTROLLER_ONLY) == null;
     }
@@ -68,7 +69,7 @@ public record NodeImage(
                 featureLevel);
     }
 
-    /// The endpoint of `listener`, or `null` when the node has no such listener.
+    /// Returns the endpoint of `listener`, or `null` if the node has no such listener.
     public @Nullable NodeEndpoint endpoint(String listener) {
         for (var endpoint : endpoints) {
             if (endpoint.listener().equals(listener)) {

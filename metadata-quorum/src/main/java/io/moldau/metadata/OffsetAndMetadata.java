@@ -4,9 +4,9 @@ import org.apache.kafka.common.Uuid;
 
 /// A committed offset.
 ///
-/// @param leaderEpoch of the last consumed record, or -1
-/// @param expireTimestampMs when it expires by the client's own wish, or -1
-/// @param topicId the topic it was committed for
+/// @param leaderEpoch the leader epoch of the last consumed record, or -1
+/// @param expireTimestampMs the expiry time that the client requested, or -1
+/// @param topicId the ID of the topic for which the offset was committed
 public record OffsetAndMetadata(
         long offset,
         int leaderEpoch,

@@ -23,21 +23,22 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Offsets of one group in one row of bytes: those of one commit, as they travel and lie in the log
-/// since feature level 2, or all for one topic, as snapshots have them since then. Nodes that bring
-/// it on do not look into it; those that apply it read it once, into [CommittedRows].
+/// Offsets of one group, serialized into one byte array. From feature level 2, the log stores each
+/// commit as a block, and snapshots store one block per group and topic. Nodes forward a block
+/// without parsing its rows; when it is applied, it is decoded once into [CommittedRows].
 ///
 /// ```
-/// block: group | commit time | expire time | coordinator epoch | topics | topic id 16 * topics | rows * topics
-/// rows:  partitions | form | (run? | partition - the one before | offset | leader epoch? | metadata?) * partitions
-/// run:   rows that were committed together | commit time - the one before | expire time - the one before
+/// block: group | commit time | expire time | coordinator epoch | topic count | 16-byte topic ID * topic count | rows * topic count
+/// rows:  partition count | flags | (run? | partition delta | offset | leader epoch? | metadata?) * partition count
+/// run:   row count | commit time delta | expire time delta
 /// ```
 ///
-/// Numbers are of variable length, strings have theirs in front. `form` says which of the optional
-/// columns are there. Partitions ascend. Runs are of use to snapshots: each stands before its first
-/// row, and what comes before the first run's times are the block's.
+/// Numbers are varints, and strings are length-prefixed. The flags indicate which optional columns
+/// are present. Partitions are in ascending order. Only snapshots use runs: a run covers
+/// consecutive rows with the same timestamps and precedes its first row. The deltas of the first
+/// run are relative to the block's timestamps.
 public final class OffsetBlock {
-    /// Feature level of a cluster that uses it.
+    /// The first feature level that uses this format.
     static final int SINCE_LEVEL = 2;
 
     private static final VarHandle LONG =
@@ -56,8 +57,8 @@ public final class OffsetBlock {
     private final int topicCount;
     private final int idsAt;
 
-    /// @param bytes must not change any more
-    /// @throws RuntimeException they are cut off
+    /// @param bytes the serialized block, which must not be modified afterwards
+    /// @throws RuntimeException if the header is truncated
     OffsetBlock(byte[] bytes) {
         this.bytes = bytes;
         var in = new Cursor(bytes, 0);
@@ -69,8 +70,8 @@ public final class OffsetBlock {
         idsAt = in.at;
     }
 
-    /// Goes over the bytes as Kafka writes numbers of variable length: seven bits a byte, the
-    /// lowest first, with the sign in the lowest of all.
+    /// Reads Kafka's zigzag varints: seven bits per byte, least significant group first, with the
+    /// sign in the lowest bit.
     private static final class Cursor {
         private final byte[] bytes;
         private int at;
@@ -110,7 +111,7 @@ public final class OffsetBlock {
         return of(commit, topics);
     }
 
-    /// All that a group has committed for one topic, be it at different times.
+    /// Serializes all offsets of a group for one topic, which may have different commit times.
     static OffsetBlock of(String group, PartitionOffsets offsets) {
         var commits = new ArrayList<PartitionCommit>();
         var kept = new ArrayList<OffsetAndMetadata>();
@@ -163,10 +164,10 @@ public final class OffsetBlock {
         return new OffsetBlock(out.array());
     }
 
-    /// Rows that follow each other and have the same times.
+    /// Consecutive rows with the same timestamps.
     ///
-    /// @param commitMs how much later they were committed than those before
-    /// @param expireMs how much later they expire
+    /// @param commitMs the commit time relative to the previous run
+    /// @param expireMs the expiry time relative to the previous run
     private record Run(int rows, long commitMs, long expireMs) {
         static List<Run> of(List<OffsetAndMetadata> kept) {
             var runs = new ArrayList<Run>();
@@ -194,9 +195,9 @@ public final class OffsetBlock {
         }
     }
 
-    /// One topic on its way into a block.
+    /// The rows of one topic, prepared for serialization.
     ///
-    /// @param runs empty where all times are the block's
+    /// @param runs empty if all rows have the block's timestamps
     private record Rows(List<PartitionCommit> commits, int form, List<Run> runs) {
         static Rows of(TopicCommits topic) {
             int form = 0;
@@ -212,14 +213,16 @@ public final class OffsetBlock {
                     ascends ? topic.partitions() : sorted(topic.partitions()), form, List.of());
         }
 
-        /// @param kept what the rows were made of; the first one's times are the block's
+        /// Adds runs if the timestamps of the rows differ.
+        ///
+        /// @param kept the committed offset of each row; the first one has the block's timestamps
         Rows committedAsIn(List<OffsetAndMetadata> kept) {
             var found = Run.of(kept);
             return found.size() == 1 ? this : new Rows(commits, form | WITH_RUNS, found);
         }
 
-        /// The last one counts of those that a client sent for one partition. Java's client sends
-        /// them in the order of a hash map, so this is the usual case.
+        /// Sorts by partition and keeps the last of several commits for one partition. This is the
+        /// common path, because the Java client sends partitions in hash map order.
         private static List<PartitionCommit> sorted(List<PartitionCommit> commits) {
             var order = new long[commits.size()];
             for (int i = 0; i < order.length; i++) {
@@ -290,7 +293,7 @@ public final class OffsetBlock {
         }
     }
 
-    /// Not to be changed.
+    /// Returns the internal array, which must not be modified.
     byte[] bytes() {
         return bytes;
     }
@@ -317,7 +320,7 @@ public final class OffsetBlock {
     }
 
     interface Reader {
-        /// Some partitions of one topic; a topic with many comes in several parts.
+        /// Receives some partitions of one topic. A topic with many partitions takes several calls.
         void rows(Uuid topicId, CommittedRows rows);
     }
 
@@ -356,7 +359,7 @@ public final class OffsetBlock {
         }
     }
 
-    /// The offset of each partition in this block.
+    /// Returns the offset of each partition in this block.
     public Map<PartitionId, Long> offsets() {
         var offsets = new HashMap<PartitionId, Long>();
         read((topicId, rows) -> {

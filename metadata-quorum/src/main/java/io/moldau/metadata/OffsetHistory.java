@@ -11,30 +11,30 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Where groups' offsets were. Each node notes it by itself from the commands that all apply, so
-/// that all know the same and nothing is sent for it.
+/// The history of each group's committed offsets. Every node derives it from the commands that it
+/// applies, so it is identical on all nodes and needs no commands of its own.
 ///
-/// A place is noted before a commit leaves it, once a minute at most, and whenever a group's last
-/// member is gone or its offsets are deleted: that is where somebody may want to go back to. Older
-/// ones lie further apart. All together are bounded; the group that was quiet for longest loses its
-/// oldest first.
+/// An entry is recorded before a commit, at most once a minute, and whenever a group becomes empty
+/// or its offsets are deleted, because an operator may want to reset the group to those offsets.
+/// Older entries are spaced further apart. The total size is bounded: the oldest entry of the least
+/// recently updated group is evicted first.
 ///
-/// One writer, the apply thread.
+/// Only the apply thread writes to it.
 final class OffsetHistory {
-    /// Feature level of a cluster that keeps one: snapshots have it, and older nodes cannot read
-    /// them.
+    /// The first feature level that records a history. Snapshots contain it, and older nodes cannot
+    /// read such snapshots.
     static final int SINCE_LEVEL = 3;
 
     private static final long INTERVAL_MS = TimeUnit.MINUTES.toMillis(1);
     private static final int PLACES_MAX = 40;
 
-    /// What a place costs beside its bytes.
+    /// The estimated memory use of an entry in addition to its serialized bytes.
     private static final int OVERHEAD_BYTES = 100;
 
     private final long bytesMax;
 
-    /// The group that was noted last comes last. Changed with the lock of this, and read without it
-    /// by the writer.
+    /// The entries by group, least recently updated group first. Modified while holding the lock of
+    /// this object; the writer thread may read it without the lock.
     private final Map<String, List<OffsetBlock>> groups = new LinkedHashMap<>();
 
     private long bytes;
@@ -47,7 +47,7 @@ final class OffsetHistory {
         this.bytesMax = bytesMax;
     }
 
-    /// A group is about to commit.
+    /// Records the group's offsets before a commit if its latest entry is at least a minute old.
     void beforeCommit(String group, long nowMs, Map<String, PartitionOffsets> offsets) {
         var places = groups.get(group);
         if (places == null || nowMs - places.getLast().commitTimestampMs() >= INTERVAL_MS) {
@@ -55,7 +55,7 @@ final class OffsetHistory {
         }
     }
 
-    /// Notes where a group is, unless that is known.
+    /// Records the group's current offsets, unless nothing was committed since its latest entry.
     void note(String group, Map<String, PartitionOffsets> offsets) {
         var known = groups.get(group);
         long lastMs = known == null ? Long.MIN_VALUE : known.getLast().commitTimestampMs();
@@ -75,7 +75,8 @@ final class OffsetHistory {
         return newestMs[0];
     }
 
-    /// All topics in one block, without the group's name and what clients wrote beside the offsets.
+    /// Serializes the offsets of all topics into one block, without the group ID, leader epochs and
+    /// metadata.
     private static OffsetBlock place(long placeMs, Map<String, PartitionOffsets> offsets) {
         var topics = new ArrayList<TopicCommits>();
         for (var topic : new TreeMap<>(offsets).values()) {
@@ -88,7 +89,8 @@ final class OffsetHistory {
                 new CommitOffsets("", placeMs, -1, topics, MetadataCommand.ANY_COORDINATOR));
     }
 
-    /// Adds the newest place of a group. Also what a snapshot held, in its order.
+    /// Appends an entry to a group's history. Also used to restore the entries of a snapshot, in
+    /// their stored order.
     synchronized void add(String group, OffsetBlock place) {
         var before = groups.remove(group);
         var places = before == null ? new ArrayList<OffsetBlock>() : before;
@@ -107,8 +109,8 @@ final class OffsetHistory {
         return place.bytes().length + OVERHEAD_BYTES;
     }
 
-    /// The one whose neighbours are nearest to each other for their age. So the last hour is known
-    /// to the minute, and the last week to some hours.
+    /// Returns the index of the entry whose neighbours are closest together relative to its age.
+    /// Removing it keeps a resolution of minutes for the last hour and of hours for the last week.
     private static int leastTelling(List<OffsetBlock> places) {
         long nowMs = places.getLast().commitTimestampMs();
         int least = 1;
@@ -133,7 +135,7 @@ final class OffsetHistory {
         }
     }
 
-    /// Where a group was, oldest first.
+    /// Returns a group's history, oldest entry first.
     synchronized List<PastOffsets> of(String group) {
         return groups.getOrDefault(group, List.of()).stream().map(OffsetHistory::read).toList();
     }
@@ -149,7 +151,7 @@ final class OffsetHistory {
         return new PastOffsets(place.commitTimestampMs(), Map.copyOf(offsets));
     }
 
-    /// All places by group, for a snapshot: the group that was quiet for longest comes first.
+    /// Returns all entries by group for a snapshot, least recently updated group first.
     Map<String, List<OffsetBlock>> all() {
         return groups;
     }

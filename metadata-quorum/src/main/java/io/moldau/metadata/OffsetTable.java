@@ -18,10 +18,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// The committed offsets: group → topic → partition.
+/// The committed offsets, indexed by group, topic and partition.
 ///
-/// One writer, the apply thread; readers take no lock. Topics that do not exist hold no offsets, so
-/// what a name leads to never outlives its topic.
+/// Only the apply thread writes; readers take no lock. Deleting a topic deletes its offsets, so a
+/// new topic with the same name does not inherit them.
 final class OffsetTable implements CommittedOffsets {
     private final ConcurrentMap<String, ConcurrentMap<String, PartitionOffsets>> groups =
             new ConcurrentHashMap<>();
@@ -71,7 +71,7 @@ final class OffsetTable implements CommittedOffsets {
         return history.of(group);
     }
 
-    /// Notes where a group stands that is about to stay there, or to lose it.
+    /// Records a history entry for a group that is about to become empty or lose its offsets.
     private void remember(String group, ClusterImage before) {
         var topics = groups.get(group);
         if (topics != null && before.featureLevel() >= OffsetHistory.SINCE_LEVEL) {
@@ -79,7 +79,7 @@ final class OffsetTable implements CommittedOffsets {
         }
     }
 
-    /// Follows an accepted `command`, decided on the image `before`.
+    /// Updates the offsets for a `command` that was accepted on the image `before`.
     void follow(MetadataCommand command, ClusterImage before) {
         switch (command) {
             case CommitOffsets commit -> commit(OffsetBlock.of(commit), before);
@@ -149,7 +149,8 @@ final class OffsetTable implements CommittedOffsets {
         });
     }
 
-    /// Asked for a second time it finds nothing.
+    /// Commits the pending offsets of a transaction. A retry finds no open transaction and has no
+    /// effect.
     private void commitOpen(EndTransaction end, ClusterImage before) {
         var transaction = before.transactions().get(end.transactionalId());
         if (transaction != null && transaction.open() != null) {
@@ -204,7 +205,7 @@ final class OffsetTable implements CommittedOffsets {
         groups.values().removeIf(Map::isEmpty);
     }
 
-    /// Puts back what a snapshot held.
+    /// Restores offsets from a snapshot.
     void restore(String group, String topic, Uuid topicId, CommittedRows rows) {
         offsets(group, topic, topicId).put(rows, Integer.MAX_VALUE);
     }
@@ -213,7 +214,7 @@ final class OffsetTable implements CommittedOffsets {
         return history;
     }
 
-    /// A group's offsets by topic; empty when it has none.
+    /// Returns a group's offsets by topic, or an empty map.
     Map<String, PartitionOffsets> topics(String group) {
         var topics = groups.get(group);
         return topics == null ? Map.of() : topics;

@@ -9,12 +9,12 @@ import org.pcollections.PSet;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
-/// A transaction that is not decided yet.
+/// A transaction that has been neither committed nor aborted.
 ///
-/// @param startedAtMs wall-clock time of the node through which it began
-/// @param partitions that it may write to
-/// @param offsets what it commits for consumer groups, by group, in the order in which it came; a
-///   group that has announced itself and committed nothing is there too
+/// @param startedAtMs the start time, from the wall clock of the node that submitted the command
+/// @param partitions the partitions that the transaction may write to
+/// @param offsets the pending offset commits by group, in log order; a group that was added but has
+///     no commits yet has an empty list
 public record OpenTransaction(
         long startedAtMs,
         PSet<PartitionId> partitions,
@@ -60,7 +60,7 @@ public record OpenTransaction(
                         startedAtMs, partitions, offsets.plus(group, TreePVector.from(after)));
     }
 
-    /// Without the partitions of a topic that is gone.
+    /// Returns a copy without the given partitions of a deleted topic.
     OpenTransaction without(Collection<PartitionId> gone) {
         return new OpenTransaction(startedAtMs, partitions.minusAll(gone), offsets);
     }

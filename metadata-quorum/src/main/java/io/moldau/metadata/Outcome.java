@@ -5,45 +5,47 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What a command was decided to. A refusal is a value: every node comes to the same one.
+/// The result of applying a command. A rejection is a value rather than an exception, and every
+/// node computes the same one.
 public sealed interface Outcome {
-    /// @param message names the facts; meant for the `ErrorMessage` of Kafka's responses
+    /// @param message the details, intended for the `ErrorMessage` field of a Kafka response
     record Refused(Errors error, String message) implements Outcome {}
 
-    /// The command holds, and is durable when the future of its submission completes.
+    /// The command was accepted. It is durable when the future of its submission completes.
     sealed interface Accepted extends Outcome {}
 
-    /// There is nothing to tell beyond that.
+    /// The command was accepted and has no further result.
     record Done() implements Accepted {}
 
     record NodeRegistered(long nodeEpoch) implements Accepted {}
 
-    /// The topic as created, or with its added partitions.
+    /// The topic after it was created or partitions were added.
     record TopicPlaced(TopicImage topic) implements Accepted {}
 
-    /// Producer ids `firstId` up to `firstId + count - 1`, given to no one else.
+    /// The exclusively allocated producer IDs from `firstId` to `firstId + count - 1`.
     record ProducerIdsAllocated(long firstId, int count) implements Accepted {}
 
-    /// Who the transactional producer is from now on.
+    /// The producer ID and epoch that the transactional producer must use from now on.
     record ProducerBegun(ProducerEpoch producer) implements Accepted {}
 
-    /// @param unknownTopics topics that were gone; nothing was committed for them
+    /// @param unknownTopics the topics that no longer exist; no offsets were committed for them
     record OffsetsCommitted(List<Uuid> unknownTopics) implements Accepted {}
 
-    /// @param waiting partitions that the node still leads though other replicas of them are alive:
-    ///   one of these may get in sync soon
+    /// @param waiting the number of partitions that the node still leads although they have another
+    ///     live replica, which may join the ISR soon
     record ShutdownBegun(int waiting) implements Accepted {}
 
-    /// What [MetadataCommand.ElectLeaders] and [MetadataCommand.AlterReassignments] came to,
-    /// partition by partition. An election of all leaves out those that needed none.
+    /// The per-partition results of [MetadataCommand.ElectLeaders] or
+    /// [MetadataCommand.AlterReassignments]. An election for all partitions omits those that did
+    /// not need one.
     record PartitionsAnswered(List<PartitionAnswer> answers) implements Accepted {}
 
-    /// @param error `NONE` if it was done
+    /// @param error `NONE` on success
     record PartitionAnswer(String topic, int partition, Errors error, @Nullable String message) {}
 
-    /// The partition with its ISR and a new partition epoch.
+    /// The partition with its resulting ISR and partition epoch.
     record IsrChanged(PartitionImage partition) implements Accepted {}
 
-    /// What each of several came to, in their order.
+    /// The outcome of each command of a batch, in order.
     record EachDecided(List<Outcome> outcomes) implements Accepted {}
 }

@@ -9,14 +9,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// One partition's way from one state to the next. What is asked for is noted first; [#done()] then
-/// ends a reassignment that has reached its target, chooses the leader, and keeps account of who
-/// remains eligible.
+/// Computes the next state of one partition, like Kafka's `PartitionChangeBuilder`. The caller
+/// first specifies the changes; [#done()] then completes a reassignment that has reached its
+/// target, elects the leader and updates the ELR.
 ///
-/// Whatever is asked for, afterwards: the ISR is part of the replicas, without fenced nodes; the
-/// leader is in the ISR and alive, or there is none; no one is both in sync and eligible.
+/// The result always satisfies these invariants: the ISR is a subset of the replicas and contains
+/// no fenced node; the leader, if any, is unfenced and in the ISR; the ISR and the ELR are
+/// disjoint.
 ///
-/// Source: KIP-966 (eligible leader replicas), KIP-455 (reassignment).
+/// See KIP-966 (eligible leader replicas) and KIP-455 (reassignment).
 final class PartitionChange {
     private final PartitionImage before;
     private final PartitionRules rules;
@@ -47,28 +48,29 @@ final class PartitionChange {
         leader = before.leader();
     }
 
-    /// Gives the partition a new epoch even if they are members already, so that whatever was asked
-    /// for in the old one is settled.
+    /// Sets the ISR. Bumps the partition epoch even if the ISR is unchanged, which invalidates any
+    /// in-flight proposal from the previous epoch.
     PartitionChange isr(List<Integer> members) {
         isr = members;
         renewed = true;
         return this;
     }
 
-    /// The node has gone; what it holds is there still.
+    /// Removes a node whose log is intact from the ISR.
     PartitionChange without(int nodeId) {
         isr = minus(isr, nodeId);
         newEpoch |= before.leader() == nodeId;
         return this;
     }
 
-    /// The node may have lost the end of its log.
+    /// Removes a node that may have lost the end of its log from the ISR and the ELR.
     PartitionChange withoutUnclean(int nodeId) {
         notEligible.add(nodeId);
         return without(nodeId);
     }
 
-    /// The node has lost its log. Where it was the only replica, nothing better can ever come.
+    /// Removes a node that has lost its whole log. If it is the only replica, it remains the last
+    /// known leader, because no better candidate can appear.
     PartitionChange withoutLost(int nodeId) {
         if (replicas.size() > 1) {
             lastLeader = minus(lastLeader, nodeId);
@@ -77,30 +79,33 @@ final class PartitionChange {
         return withoutUnclean(nodeId);
     }
 
-    /// The node cannot use its log for now, and yields to whoever else may lead. Where nobody may
-    /// it goes on, in a new epoch: what is left of its log is the truth then.
+    /// Removes a node whose log is currently unusable, so that another eligible replica leads. If
+    /// there is none, a failed leader continues in a new epoch, and its remaining log is
+    /// authoritative.
     ///
-    /// @param lost whether the end of the log may be gone; then the leader epoch ends, or by what
-    ///   it was told before it would name the node in sync again, and again
+    /// @param lost true if the end of the log may be lost. This bumps the leader epoch; otherwise
+    ///     the leader would keep adding the node back to the ISR based on its earlier
+    ///     acknowledgements
     PartitionChange withoutFailed(int nodeId, boolean lost) {
         failed = nodeId;
         newEpoch |= lost;
         return lost ? withoutUnclean(nodeId) : without(nodeId);
     }
 
-    /// Whatever replicas have told their leader so far counts no more.
+    /// Bumps the leader epoch, so that the leader discards the progress that followers have
+    /// reported.
     PartitionChange inNewEpoch() {
         newEpoch = true;
         return this;
     }
 
-    /// `nodeId` is to lead, if it is in sync.
+    /// Elects `nodeId` if it is in the ISR.
     PartitionChange preferring(int nodeId) {
         preferred = nodeId;
         return this;
     }
 
-    /// Any live replica may lead, if no eligible one is there.
+    /// Allows any live replica to be elected if there is no clean candidate.
     PartitionChange uncleanly() {
         unclean = true;
         return this;
@@ -115,13 +120,13 @@ final class PartitionChange {
         return this;
     }
 
-    /// The next state; the very same one if nothing changes.
+    /// Returns the next state, or the original instance if nothing changes.
     PartitionImage done() {
         leaveToOthers();
         endReassignment();
         keepEligible();
         int chosen = choose();
-        check(chosen == NO_LEADER || isr.contains(chosen), "leader %s is not in sync", chosen);
+        check(chosen == NO_LEADER || isr.contains(chosen), "leader %s is not in the ISR", chosen);
         lastLeader = chosen == NO_LEADER ? last() : List.of();
         if (chosen == before.leader() && !newEpoch && !renewed && sameAsBefore()) {
             return before;
@@ -149,7 +154,8 @@ final class PartitionChange {
                 && removing.equals(before.removingReplicas());
     }
 
-    /// A node that is about to stop stays only where no one else is in sync.
+    /// Removes fenced nodes from the ISR. A node in controlled shutdown stays only if the ISR has
+    /// no eligible node.
     private void leaveToOthers() {
         var staying = new ArrayList<Integer>(isr.size());
         for (int id : isr) {
@@ -164,8 +170,8 @@ final class PartitionChange {
         }
     }
 
-    /// The move is over once all that were to come are in sync, and enough of the target is for the
-    /// high watermark to go on.
+    /// Completes the reassignment once all adding replicas are in the ISR, and enough target
+    /// replicas are in it for the high watermark to advance.
     private void endReassignment() {
         if ((adding.isEmpty() && removing.isEmpty()) || !isr.containsAll(adding)) {
             return;
@@ -181,8 +187,9 @@ final class PartitionChange {
         }
     }
 
-    /// While fewer than `min.insync.replicas` are in sync nothing more is committed, so that those
-    /// who leave then hold all that was. Once enough are, only they do.
+    /// Updates the ELR. While the ISR is smaller than `min.insync.replicas`, the high watermark
+    /// does not advance, so replicas that leave the ISR still have all committed records. Once the
+    /// ISR is large enough, only its members are known to have them.
     private void keepEligible() {
         if (isr.size() >= Math.min(rules.minIsr(), replicas.size())) {
             elr = List.of();
@@ -209,7 +216,7 @@ final class PartitionChange {
         if (inSync.isPresent()) {
             return inSync.getAsInt();
         }
-        isr = List.of(); // Whoever is left there is about to stop and did not lead.
+        isr = List.of(); // Only followers in controlled shutdown can remain.
         keepEligible();
         var eligible = LeaderChoice.leader(replicas, elr, this::mayLead);
         if (eligible.isPresent()) {
@@ -221,7 +228,7 @@ final class PartitionChange {
         }
         var any = LeaderChoice.leader(replicas, replicas, this::mayLead);
         if (unclean && any.isPresent()) {
-            elr = List.of(); // Its log is the truth from now on, whatever others had.
+            elr = List.of(); // Unclean election: its log becomes authoritative.
             return startingWith(any.getAsInt());
         }
         boolean nobodyHasMore = elr.isEmpty() || elr.contains(failed);
@@ -243,7 +250,7 @@ final class PartitionChange {
         return nodeId;
     }
 
-    /// Who led last, in so far as there is something left of its log, and it is a replica still.
+    /// Returns the last known leader, unless it has lost its whole log or is no longer a replica.
     private List<Integer> last() {
         return within(leader == NO_LEADER ? lastLeader : List.of(leader), replicas);
     }

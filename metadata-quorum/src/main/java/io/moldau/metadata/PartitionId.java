@@ -6,12 +6,12 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/// One partition, for as long as its topic lives: another topic of the same name is another one.
+/// Identifies a partition by topic ID, so the partitions of a recreated topic have different IDs.
 public record PartitionId(Uuid topicId, int partition) {
-    /// A copy that does not change.
+    /// Returns an unmodifiable copy.
     ///
-    /// For thousands [Set#copyOf] takes a tenth of a second: it looks for a free place one by one,
-    /// and the partitions of some topics fill long rows of places.
+    /// [Set#copyOf] takes about 100 ms for thousands of partitions: it uses linear probing, and the
+    /// consecutive hash codes of a topic's partitions form long clusters.
     public static Set<PartitionId> copyOf(Collection<PartitionId> partitions) {
         return Collections.unmodifiableSet(new HashSet<>(partitions));
     }

@@ -3,19 +3,20 @@ package io.moldau.metadata;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who keeps a partition and who leads it.
+/// The replicas, leader and ISR of a partition.
 ///
-/// @param leader node id, or [#NO_LEADER]
-/// @param leaderEpoch rises with every change of the leader, a restart of it included
-/// @param partitionEpoch rises with every change of anything here
-/// @param replicas the first one is preferred as leader. During a reassignment its target comes
-///   first, and then those that are to go
-/// @param isr in-sync replicas; empty only without a leader
-/// @param elr eligible leader replicas: out of sync, but known to hold all that was committed
-///   (KIP-966)
-/// @param lastKnownElr the last leader, when neither ISR nor ELR has anyone left: it comes closest
-/// @param addingReplicas replicas that a reassignment adds; empty when none is under way
-/// @param removingReplicas replicas that leave when the reassignment ends
+/// @param leader the leader's node ID, or [#NO_LEADER]
+/// @param leaderEpoch increases with every leader change, including a restart of the leader
+/// @param partitionEpoch increases with every change of any field
+/// @param replicas the replicas, preferred leader first. During a reassignment, the target replicas
+///     come before those being removed
+/// @param isr the in-sync replicas; empty only if there is no leader
+/// @param elr the eligible leader replicas, which are not in the ISR but are known to have all
+///     committed records (KIP-966)
+/// @param lastKnownElr the last leader of a leaderless partition, which is the best candidate when
+///     the ISR and the ELR are empty
+/// @param addingReplicas the replicas that a reassignment is adding; empty if none is in progress
+/// @param removingReplicas the replicas that are removed when the reassignment completes
 public record PartitionImage(
         int leader,
         int leaderEpoch,
@@ -28,7 +29,7 @@ public record PartitionImage(
         List<Integer> removingReplicas) {
     public static final int NO_LEADER = -1;
 
-    /// A partition that is not being reassigned.
+    /// Creates a partition that is not being reassigned.
     public PartitionImage(
             int leader,
             int leaderEpoch,
@@ -49,18 +50,17 @@ public record PartitionImage(
                 List.of());
     }
 
-    /// A partition at its birth: all replicas in sync.
+    /// Returns the initial state of a new partition.
     public static PartitionImage created(int leader, List<Integer> replicas, List<Integer> isr) {
         return new PartitionImage(leader, 0, 0, replicas, isr, List.of(), List.of());
     }
 
-    /// True from the order to move the partition until its target is in sync, or the move called
-    /// off.
+    /// Returns true from the start of a reassignment until it completes or is cancelled.
     public boolean reassigning() {
         return !addingReplicas.isEmpty() || !removingReplicas.isEmpty();
     }
 
-    /// The replicas that the partition will have, or has.
+    /// Returns the replicas that the partition has once any reassignment in progress has completed.
     public List<Integer> targetReplicas() {
         if (removingReplicas.isEmpty()) {
             return replicas;

@@ -6,16 +6,16 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// What one group committed for one topic: a slot per partition, grown as needed, which leads to
-/// the commit that was the last for the partition.
+/// The committed offsets of one group for one topic. A growable array holds, for each partition, a
+/// reference to the rows of its latest commit.
 ///
-/// One writer; readers take no lock.
+/// There is one writer; readers take no lock.
 final class PartitionOffsets {
     private final Uuid topicId;
     private volatile AtomicReferenceArray<@Nullable CommittedRows> slots =
             new AtomicReferenceArray<>(1);
 
-    /// Other threads may read a stale value.
+    /// The number of partitions with an offset. Other threads may read a stale value.
     private int used;
 
     PartitionOffsets(Uuid topicId) {
@@ -32,7 +32,7 @@ final class PartitionOffsets {
         return rows == null ? null : rows.get(partition);
     }
 
-    /// @param end the topic's number of partitions: what is said of others is passed over
+    /// @param end the topic's partition count; rows for partitions at or above it are ignored
     void put(CommittedRows rows, int end) {
         int last = Math.min(rows.partition(rows.count() - 1), end - 1);
         if (last >= slots.length()) {
@@ -54,7 +54,7 @@ final class PartitionOffsets {
             used--;
             check(
                     used >= 0,
-                    "more offsets removed than there were, the last of partition %s",
+                    "offset count is negative after removing partition %s",
                     partition);
         }
     }
@@ -67,7 +67,7 @@ final class PartitionOffsets {
         return used == 0;
     }
 
-    /// In order of the partitions.
+    /// Visits the offsets in ascending order of partition.
     void forEach(Visitor visitor) {
         var now = slots;
         for (int partition = 0; partition < now.length(); partition++) {

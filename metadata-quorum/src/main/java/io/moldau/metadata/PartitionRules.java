@@ -6,16 +6,18 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
-/// What a decision about a partition depends on besides the partition: the nodes that are there,
-/// and two settings of the topic. Whoever leads the partition goes by the same two.
+/// The inputs to a partition change other than the partition itself: the registered nodes and two
+/// topic configurations. The partition's leader uses the same configuration values.
 ///
-/// @param minIsr `min.insync.replicas`: below it the high watermark stands still
+/// @param minIsr `min.insync.replicas`; the high watermark does not advance while the ISR is
+///     smaller
 /// @param uncleanElections `unclean.leader.election.enable`
 public record PartitionRules(Map<Integer, NodeImage> nodes, int minIsr, boolean uncleanElections) {
     private static final ConfigResource ALL_NODES =
             new ConfigResource(ConfigResource.Type.BROKER, "");
 
-    /// As the topic's own settings say, or else those for all nodes, or else Kafka's defaults.
+    /// Resolves each configuration from the topic's override, then the cluster-wide default, then
+    /// Kafka's default.
     public static PartitionRules of(String topic, ClusterImage image) {
         var minIsr = setting(topic, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, image);
         var unclean = setting(topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, image);
@@ -27,7 +29,8 @@ public record PartitionRules(Map<Integer, NodeImage> nodes, int minIsr, boolean 
         return own == null ? image.configs(ALL_NODES).get(name) : own.strip();
     }
 
-    /// The broker has checked the value; what is none after all counts as the default.
+    /// Parses `min.insync.replicas`. The broker has validated it, but an invalid value still must
+    /// not throw and yields the default.
     private static int number(@Nullable String value) {
         if (value == null || value.isEmpty() || value.length() > 9) {
             return 1;
@@ -43,7 +46,8 @@ public record PartitionRules(Map<Integer, NodeImage> nodes, int minIsr, boolean 
         return Math.max(1, number);
     }
 
-    /// True if decisions may differ between two sets of overrides.
+    /// Returns true if the two sets of overrides differ in a configuration that affects partition
+    /// changes.
     static boolean differ(Map<String, String> some, Map<String, String> others) {
         return differ(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, some, others)
                 || differ(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, some, others);
@@ -54,13 +58,13 @@ public record PartitionRules(Map<Integer, NodeImage> nodes, int minIsr, boolean 
         return !Objects.equals(some.get(name), others.get(name));
     }
 
-    /// The node may lead, and be in an ISR.
+    /// Returns true if the node may become a leader or join an ISR.
     boolean eligible(int nodeId) {
         var node = nodes.get(nodeId);
         return node != null && node.eligible();
     }
 
-    /// The node is there, though it may be about to stop.
+    /// Returns true if the node is registered and unfenced. It may be in controlled shutdown.
     boolean live(int nodeId) {
         var node = nodes.get(nodeId);
         return node != null && !node.fenced();

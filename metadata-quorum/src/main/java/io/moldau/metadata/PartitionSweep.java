@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Changes all partitions of a cluster that something has happened to. What is not concerned stays
-/// shared, so that the loss of a node costs one look at each partition.
+/// Applies a change to all partitions that match a predicate. Unaffected topics and partitions stay
+/// shared, so handling a node failure takes one pass over the partitions.
 final class PartitionSweep {
     private final ClusterImage image;
     private final Predicate<PartitionImage> concerned;
@@ -38,7 +38,7 @@ final class PartitionSweep {
         return edit == null ? image : edit.done();
     }
 
-    /// The topic as it is after the change; `null` if that is how it was.
+    /// Returns the updated topic, or `null` if it is unchanged.
     static @Nullable TopicImage over(
             TopicImage topic,
             ClusterImage image,
@@ -47,7 +47,7 @@ final class PartitionSweep {
         return new PartitionSweep(image, concerned, change).changed(topic);
     }
 
-    @SuppressWarnings("ReferenceEquality") // A partition that did not change is the same one.
+    @SuppressWarnings("ReferenceEquality") // An unchanged partition is the same instance.
     private @Nullable TopicImage changed(TopicImage topic) {
         List<PartitionImage> partitions = null;
         PartitionRules rules = null;

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
-/// Partitions of several topics on their way to another image, changed one after the other.
+/// Accumulates changes to partitions of several topics and builds one new image from them.
 final class PartitionsEdit {
     private record Part(TopicEdit topic, PartitionRules rules) {}
 
@@ -21,7 +21,9 @@ final class PartitionsEdit {
                 _ -> new Part(new TopicEdit(topic), PartitionRules.of(topic.name(), image)));
     }
 
-    /// @param topic of the image
+    /// Returns the partition including the edits so far.
+    ///
+    /// @param topic a topic of the base image
     PartitionImage get(TopicImage topic, int partition) {
         return part(topic).topic().get(partition);
     }
@@ -34,7 +36,7 @@ final class PartitionsEdit {
         part(topic).topic().set(partition, changed);
     }
 
-    /// The very same image if nothing changed.
+    /// Returns the new image, or the original instance if nothing changed.
     ClusterImage done() {
         ImageEdit edit = null;
         for (var part : parts.values()) {

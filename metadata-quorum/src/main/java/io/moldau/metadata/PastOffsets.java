@@ -2,8 +2,8 @@ package io.moldau.metadata;
 
 import java.util.Map;
 
-/// Where a group once was.
+/// The committed offsets of a group at one point in time.
 ///
-/// @param atMs when it had committed that; later it was further
-/// @param offsets of all partitions that it had committed for
+/// @param atMs the time of the latest commit included in this entry
+/// @param offsets the offsets of all partitions for which the group had committed one
 public record PastOffsets(long atMs, Map<PartitionId, Long> offsets) {}

@@ -21,7 +21,7 @@ public record PendingCommit(OffsetBlock block, long sequence, Set<PartitionId> p
         return new PendingCommit(block, sequence, block.partitions());
     }
 
-    /// The partitions whose offsets will not take effect.
+    /// Returns the partitions whose offsets will not take effect.
     Set<PartitionId> superseded() {
         var superseded = new HashSet<>(partitions);
         superseded.removeAll(block.partitions());

@@ -1,9 +1,10 @@
 package io.moldau.metadata;
 
-/// A producer id and the epoch in which it writes. Since KIP-890 each transaction has an epoch of
-/// its own, and so this names one.
+/// A producer ID and epoch. With KIP-890 each transaction has its own epoch, so the pair also
+/// identifies a transaction.
 public record ProducerEpoch(long producerId, short epoch) {
-    /// Epochs that a producer may write in end here: the one above it is for markers alone.
+    /// The highest epoch that a producer may use. The one above it is reserved for transaction
+    /// markers.
     static final short LAST = Short.MAX_VALUE - 1;
 
     boolean isLast() {

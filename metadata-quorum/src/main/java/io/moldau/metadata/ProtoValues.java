@@ -20,7 +20,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/// The values that commands and snapshots have in common, to and from their contracts.
+/// Converts the values that both commands and snapshots contain to and from their protobuf
+/// messages.
 final class ProtoValues {
     private ProtoValues() {}
 
@@ -81,7 +82,7 @@ final class ProtoValues {
         return List.copyOf(list);
     }
 
-    /// In order of the keys, so that equal maps become equal bytes.
+    /// Sorts by key, so that equal maps are encoded as equal bytes.
     static Iterable<KeyValue> toKeyValues(Map<String, String> map) {
         var list = new ArrayList<KeyValue>(map.size());
         new TreeMap<>(map)
@@ -205,7 +206,7 @@ final class ProtoValues {
                 List.copyOf(members));
     }
 
-    /// In order, so that equal sets become equal bytes.
+    /// Sorts by topic ID and partition, so that equal sets are encoded as equal bytes.
     static List<TopicIdPartitions> byTopic(Collection<PartitionId> partitions) {
         Map<Uuid, TopicIdPartitions.Builder> byTopic = new LinkedHashMap<>();
         partitions.stream()

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// Quotas to and from their contract.
+/// Converts quotas to and from their protobuf messages.
 final class QuotaCodec {
     private QuotaCodec() {}
 
@@ -39,7 +39,7 @@ final class QuotaCodec {
                         .toList());
     }
 
-    /// In an order that depends on nothing but the quotas.
+    /// Sorts the result, so that equal quotas are encoded as equal bytes.
     static List<Quotas> encode(Map<QuotaEntity, ? extends Map<QuotaKey, Double>> quotas) {
         var all = new ArrayList<Quotas>(quotas.size());
         quotas.forEach((entity, values) -> {
@@ -68,7 +68,7 @@ final class QuotaCodec {
         return QuotaKey.named(proto.getKey())
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "the quota %s is one that this version does not know: a newer one wrote it"
+                                "unknown quota %s: it was written by a newer version of Moldau"
                                         .formatted(proto.getKey())));
     }
 

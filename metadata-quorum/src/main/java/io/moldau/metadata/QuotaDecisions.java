@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// Decides changes of quotas.
+/// Validates and applies quota changes.
 final class QuotaDecisions {
-    /// What a whole number may be off by, since it came as a double.
+    /// The tolerance for integer quotas, which the protocol transmits as doubles.
     private static final double FRACTION_MAX = 1e-6;
 
     private QuotaDecisions() {}
@@ -40,7 +40,7 @@ final class QuotaDecisions {
     private static @Nullable String refusal(QuotaEntity entity, QuotaChange change) {
         boolean isOfAddress = entity.ip() != null;
         if (isOfAddress && (entity.user() != null || entity.clientId() != null)) {
-            return "A quota for an address cannot be for a user or a client id as well.";
+            return "An IP entity cannot be combined with a user or client ID entity.";
         }
         if (change.value() == null) {
             return null;
@@ -49,16 +49,16 @@ final class QuotaDecisions {
         double value = change.value();
         if (isOfAddress != (key == QuotaKey.CONNECTION_CREATION_RATE)) {
             return isOfAddress
-                    ? "%s is no quota for addresses: they have connection_creation_rate."
+                    ? "%s is not a valid quota for an IP entity; only connection_creation_rate is."
                             .formatted(key)
-                    : "%s is a quota for addresses only.".formatted(key);
+                    : "%s is valid only for an IP entity.".formatted(key);
         }
         if (!(value > 0) || Double.isInfinite(value)) {
             return "%s must be greater than 0.".formatted(key);
         }
         if (key.isWhole() && Math.abs(value - Math.rint(value)) > FRACTION_MAX) {
-            return "%s must be a whole number.".formatted(key);
+            return "%s must be an integer.".formatted(key);
         }
-        return value > key.max() ? "%s is at most %s.".formatted(key, key.max()) : null;
+        return value > key.max() ? "%s must be at most %s.".formatted(key, key.max()) : null;
     }
 }

@@ -2,15 +2,17 @@ package io.moldau.metadata;
 
 import org.jspecify.annotations.Nullable;
 
-/// Whom a quota is for: a user, a client id, a client id of a user, or an address.
+/// The entity to which a quota applies: a user, a client ID, a combination of both, or an IP
+/// address.
 ///
-/// @param user null if it is for every user
-/// @param clientId null if it is for every client id
-/// @param ip null if it is for no address; stands alone otherwise
+/// @param user null if the entity has no user component
+/// @param clientId null if the entity has no client ID component
+/// @param ip null unless this is an IP entity, in which case the other components must be null
 public record QuotaEntity(@Nullable Name user, @Nullable Name clientId, @Nullable Name ip) {
-    /// Says who is meant.
+    /// The name of one component of an entity.
     ///
-    /// @param value null for whoever has no quota under its own name
+    /// @param value null for the default entity, which applies to names without a quota of their
+    ///     own
     public record Name(@Nullable String value) {
         public static final Name DEFAULT = new Name(null);
 

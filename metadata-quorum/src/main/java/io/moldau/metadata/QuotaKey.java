@@ -2,17 +2,17 @@ package io.moldau.metadata;
 
 import java.util.Optional;
 
-/// What a quota bounds, by the names that Kafka has for it.
+/// The quota types, with their Kafka configuration names.
 public enum QuotaKey {
-    /// Bytes of Produce requests a second.
+    /// Bytes of Produce requests per second.
     PRODUCER_BYTE_RATE("producer_byte_rate", Long.MAX_VALUE),
-    /// Bytes of Fetch answers a second.
+    /// Bytes of Fetch responses per second.
     CONSUMER_BYTE_RATE("consumer_byte_rate", Long.MAX_VALUE),
-    /// Time of the broker's threads, in percent of one thread.
+    /// Request processing time, as a percentage of one thread.
     REQUEST_PERCENTAGE("request_percentage"),
-    /// Partitions created and deleted a second.
+    /// Partitions created or deleted per second.
     CONTROLLER_MUTATION_RATE("controller_mutation_rate"),
-    /// New connections a second; the only one for addresses.
+    /// New connections per second. This is the only quota for IP entities.
     CONNECTION_CREATION_RATE("connection_creation_rate", Integer.MAX_VALUE);
 
     private final String text;
@@ -25,7 +25,7 @@ public enum QuotaKey {
         this.max = Double.MAX_VALUE;
     }
 
-    /// One that counts whole things, up to `max` a second.
+    /// Creates a key whose value must be an integer of at most `max`.
     QuotaKey(String text, long max) {
         this.text = text;
         this.isWhole = true;
@@ -41,7 +41,7 @@ public enum QuotaKey {
         return Optional.empty();
     }
 
-    /// Whether fractions are refused.
+    /// Returns true if the value must be an integer.
     boolean isWhole() {
         return isWhole;
     }
@@ -50,7 +50,7 @@ public enum QuotaKey {
         return max;
     }
 
-    /// Kafka's name.
+    /// Returns the Kafka configuration name.
     @Override
     public String toString() {
         return text;

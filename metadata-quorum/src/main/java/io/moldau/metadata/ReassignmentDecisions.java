@@ -13,15 +13,13 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides moves of partitions to other nodes.
+/// Starts and cancels partition reassignments (KIP-455).
 ///
-/// A move adds its target to the replicas, waits until that is in sync, and then drops those that
-/// are not part of it. Called off, it drops what it had added.
+/// A reassignment adds the target replicas, waits until they are in the ISR, and then removes the
+/// other replicas. A cancellation removes the replicas that were added.
 ///
-/// Neither drops replicas that are in sync at once where fewer than `min.insync.replicas` would be
-/// left: what was acknowledged may be nowhere else. Kafka does.
-///
-/// Source: KIP-455.
+/// Unlike in Kafka, neither operation immediately removes in-sync replicas if fewer than
+/// `min.insync.replicas` would remain, because acknowledged records may exist on no other replica.
 final class ReassignmentDecisions {
     private final ClusterImage image;
     private final Map<String, TopicEdit> topics = new HashMap<>();
@@ -84,14 +82,14 @@ final class ReassignmentDecisions {
         if (original.isEmpty() || !hasOneOf(before.isr(), original)) {
             return new Outcome.Refused(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "The reassignment cannot be called off: only replicas that it added are in"
-                            + " sync, %s.".formatted(before.isr()));
+                    "The reassignment cannot be cancelled because only replicas that it added are in"
+                            + " the ISR: %s.".formatted(before.isr()));
         }
         if (!isEnough(before, original, Math.min(minIsr, original.size()))) {
             return new Outcome.Refused(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "The reassignment cannot be called off now: of the replicas that stay too few"
-                            + " are in sync, and only %s are; min.insync.replicas is %s."
+                    "The reassignment cannot be cancelled now because too few of the original replicas"
+                            + " are in sync: the ISR is %s and min.insync.replicas is %s."
                                     .formatted(before.isr(), minIsr));
         }
         change.reassign(original, List.of(), List.of());
@@ -105,8 +103,8 @@ final class ReassignmentDecisions {
             return new Outcome.Refused(Errors.INVALID_REPLICA_ASSIGNMENT, fact);
         }
         var original = originalOf(before);
-        // What an earlier move had added, and this one does not want, goes at once, unless too few
-        // would be left in sync.
+        // Replicas that an earlier reassignment added and that are not in the new target are
+        // removed immediately, unless too few in-sync replicas would remain.
         var staying = new ArrayList<>(original);
         staying.addAll(target);
         var base =
@@ -125,14 +123,14 @@ final class ReassignmentDecisions {
 
     private @Nullable String wrongIn(List<Integer> target) {
         if (target.isEmpty()) {
-            return "The target is empty: a partition needs a replica.";
+            return "The target replica list must not be empty.";
         }
         if (new HashSet<>(target).size() != target.size()) {
-            return "The target names a node more than once: %s.".formatted(target);
+            return "The target replica list includes a node more than once: %s.".formatted(target);
         }
         for (int id : target) {
             if (image.node(id) == null) {
-                return "The target names node %s, but no such node is registered.".formatted(id);
+                return "The target replica list includes node %s, but no such node is registered.".formatted(id);
             }
         }
         return null;
@@ -144,8 +142,9 @@ final class ReassignmentDecisions {
                 .toList();
     }
 
-    /// Whether those in sync may be cut down to `staying`. Where nobody is in sync, those who may
-    /// lead next must stay: nobody else has what was acknowledged.
+    /// Returns true if it is safe to reduce the replicas to `staying`. If the ISR is empty, the ELR
+    /// and the last known leader must remain, because no other replica has the acknowledged
+    /// records.
     private static boolean isEnough(PartitionImage before, List<Integer> staying, int needed) {
         if (before.isr().isEmpty()) {
             return staying.containsAll(before.elr()) && staying.containsAll(before.lastKnownElr());

@@ -2,11 +2,11 @@ package io.moldau.metadata;
 
 import com.google.protobuf.ByteString;
 
-/// What a SCRAM login is checked against (RFC 5802). The password cannot be told from it, but
-/// whoever reads it can try passwords at home: it is in no log and no message.
+/// A SCRAM credential (RFC 5802). It does not reveal the password, but it allows offline guessing,
+/// so it must never appear in a log or message.
 public record SaltedCredential(
         int iterations, ByteString salt, ByteString storedKey, ByteString serverKey) {
-    /// Kafka's bounds, for both mechanisms.
+    /// Kafka's limits, which apply to both mechanisms.
     public static final int ITERATIONS_MIN = 4096;
 
     public static final int ITERATIONS_MAX = 16_384;

@@ -10,7 +10,8 @@ import io.moldau.metadata.MetadataCommand.RemoveAccessRule;
 import io.moldau.metadata.MetadataCommand.SecurityCommand;
 import io.moldau.metadata.MetadataCommand.SetTokenExpiry;
 
-/// Decides who may come in and what they may do there.
+/// Checks the feature level and dispatches the commands for users, delegation tokens, ACLs and
+/// quotas.
 final class SecurityDecisions {
     private SecurityDecisions() {}
 

@@ -21,17 +21,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// The state to and from a stream of records, each with its length in front:
+/// Converts the metadata state to and from a stream of length-prefixed records:
 ///
 /// ```
 /// header | nodes | topics | configs | groups | offsets by group and topic | transactions
-///     | users | access rules | quotas | consumer groups | where groups were | end
+///     | users | delegation tokens | ACLs | quotas | consumer groups | offset history | end
 /// ```
 ///
-/// Everything is written in order of its key, so that equal states become equal bytes; where groups
-/// were, in the order in which that is forgotten.
+/// Records are sorted by key, so that equal states are encoded as equal bytes. The offset history
+/// is written in eviction order.
 public final class SnapshotCodec {
-    /// Of the file's layout.
+    /// The version of the file format.
     static final int VERSION = 1;
 
     private final OutputStream out;
@@ -41,14 +41,14 @@ public final class SnapshotCodec {
         this.out = out;
     }
 
-    /// Writes `state` as it is; nothing may be applied meanwhile.
+    /// Writes `state`. No command may be applied concurrently.
     public static void write(MetadataState state, OutputStream out) throws IOException {
         new SnapshotCodec(out).write(state);
     }
 
-    /// Fills a new `state`.
+    /// Restores a snapshot into an empty `state`.
     ///
-    /// @throws IOException the stream was cut off, or is none of ours
+    /// @throws IOException if the stream is truncated or is not a metadata snapshot
     public static void read(MetadataState state, InputStream in) throws IOException {
         new SnapshotReader(in).readInto(state);
     }
@@ -178,7 +178,8 @@ public final class SnapshotCodec {
                 .build();
     }
 
-    /// A node of level 1 reads what is written before the cluster has left that level.
+    /// Uses the old format until the cluster has left feature level 1, so that nodes at that level
+    /// can read the snapshot.
     private static SnapshotRecord.Builder offsets(
             String group, String topic, PartitionOffsets offsets, int featureLevel) {
         var record = SnapshotRecord.newBuilder();

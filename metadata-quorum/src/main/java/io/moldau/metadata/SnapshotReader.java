@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 
-/// Reads what [SnapshotCodec] wrote, and refuses what is not whole.
+/// Reads a snapshot written by [SnapshotCodec], and rejects an incomplete one.
 final class SnapshotReader {
     private final InputStream in;
     private long count;
@@ -27,7 +27,7 @@ final class SnapshotReader {
         var header = first.getHeader();
         if (header.getVersion() != SnapshotCodec.VERSION) {
             throw new IOException(
-                    "the metadata snapshot has layout %s, but this version of Moldau reads %s"
+                    "the metadata snapshot has format version %s, but this version of Moldau supports %s"
                             .formatted(header.getVersion(), SnapshotCodec.VERSION));
         }
         if (header.getFeatureLevel() > ClusterImage.FEATURE_LEVEL) {
@@ -43,11 +43,11 @@ final class SnapshotReader {
     private SnapshotRecord next() throws IOException {
         var record = SnapshotRecord.parseDelimitedFrom(in);
         if (record == null) {
-            throw new IOException("the metadata snapshot ends after %s records".formatted(count));
+            throw new IOException("the metadata snapshot is truncated after %s records".formatted(count));
         }
         if (record.hasEnd() && record.getEnd().getRecordCount() != count) {
             throw new IOException(
-                    "the metadata snapshot has %s records where %s were written"
+                    "the metadata snapshot has %s records, but %s were written"
                             .formatted(count, record.getEnd().getRecordCount()));
         }
         count++;
@@ -96,8 +96,7 @@ final class SnapshotReader {
             }
             case HEADER, END, KIND_NOT_SET ->
                     throw new IOException(
-                            "the metadata snapshot holds a record that this version of Moldau does"
-                                    + " not know");
+                            "the metadata snapshot contains a record that this version of Moldau does not support");
         }
     }
 
@@ -121,7 +120,7 @@ final class SnapshotReader {
         for (int i = 0; i < block.topicCount(); i++) {
             if (edit.topic(block.topicId(i)) == null) {
                 throw new IOException(
-                        "the metadata snapshot holds offsets of the topic %s, but not the topic"
+                        "the metadata snapshot contains offsets of the topic %s, but not the topic"
                                 .formatted(block.topicId(i)));
             }
         }
@@ -131,7 +130,7 @@ final class SnapshotReader {
         });
     }
 
-    /// As snapshots had them before feature level 2.
+    /// Restores offsets in the format used before feature level 2.
     private static void restore(GroupOffsets proto, OffsetTable offsets) {
         var topicId = fromProto(proto.getTopicId());
         for (int i = 0; i < proto.getPartitionsCount(); i++) {

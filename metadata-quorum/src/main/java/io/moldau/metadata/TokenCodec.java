@@ -5,7 +5,7 @@ import io.moldau.proto.metadata.DelegationToken;
 import io.moldau.proto.metadata.DelegationToken.Principal;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/// Delegation tokens to and from their contract.
+/// Converts delegation tokens to and from their protobuf messages.
 final class TokenCodec {
     private TokenCodec() {}
 

@@ -8,8 +8,8 @@ import io.moldau.metadata.MetadataCommand.IssueToken;
 import io.moldau.metadata.MetadataCommand.SetTokenExpiry;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Decides which delegation tokens there are, and until when. Who may ask for what is decided by
-/// the node that is asked.
+/// Applies the commands that create, renew and expire delegation tokens. The node that receives the
+/// request authorizes it before it submits the command.
 final class TokenDecisions {
     private TokenDecisions() {}
 
@@ -21,7 +21,7 @@ final class TokenDecisions {
         var token = image.tokens().get(command.tokenId());
         if (token == null) {
             return refused(
-                    image, Errors.DELEGATION_TOKEN_NOT_FOUND, "There is no such token any more.");
+                    image, Errors.DELEGATION_TOKEN_NOT_FOUND, "The delegation token does not exist.");
         }
         var edit = new ImageEdit(image);
         return done(

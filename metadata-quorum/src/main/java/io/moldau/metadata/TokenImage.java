@@ -3,12 +3,12 @@ package io.moldau.metadata;
 import java.util.List;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/// A delegation token: for some time, whoever has its key logs in as its owner.
+/// A delegation token. Until it expires, a client that has its HMAC authenticates as the owner.
 ///
-/// @param requester who asked for it, the owner in most cases
-/// @param renewers who may make it hold longer, beside the owner
-/// @param maxTimestampMs until when it can be made to hold
-/// @param expiryTimestampMs until when it holds
+/// @param requester the principal that requested the token, usually the owner
+/// @param renewers the principals other than the owner that may renew the token
+/// @param maxTimestampMs the latest time to which the token can be renewed
+/// @param expiryTimestampMs the current expiry time
 public record TokenImage(
         String id,
         KafkaPrincipal owner,
@@ -26,12 +26,12 @@ public record TokenImage(
         return expiryTimestampMs < nowMs;
     }
 
-    /// Whether it is somebody's affair, as the one who asked for it also is.
+    /// Returns true if the principal is the owner, the requester or a renewer.
     public boolean concerns(KafkaPrincipal somebody) {
         return isRenewedBy(somebody) || requester.equals(somebody);
     }
 
-    /// Whether somebody may make it hold longer, or shorter.
+    /// Returns true if the principal may renew or expire the token.
     public boolean isRenewedBy(KafkaPrincipal somebody) {
         return owner.equals(somebody) || renewers.contains(somebody);
     }

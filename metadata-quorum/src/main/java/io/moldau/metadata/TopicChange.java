@@ -2,6 +2,6 @@ package io.moldau.metadata;
 
 import org.jspecify.annotations.Nullable;
 
-/// One topic of two images: created where `before` is missing, deleted where `after` is, and
-/// deleted and created again where their ids differ.
+/// The change of one topic between two images. The topic was created if `before` is null, deleted
+/// if `after` is null, and recreated if the topic IDs differ.
 public record TopicChange(@Nullable TopicImage before, @Nullable TopicImage after) {}

@@ -17,14 +17,14 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what becomes of topics and their partitions.
+/// Applies the commands that create and delete topics and add partitions.
 final class TopicDecisions {
     private TopicDecisions() {}
 
     static Decision create(CreateTopic command, ClusterImage image) {
         var present = image.topic(command.name());
         if (present != null && present.id().equals(command.topicId())) {
-            return accepted(image, new Outcome.TopicPlaced(present)); // Asked again, in doubt.
+            return accepted(image, new Outcome.TopicPlaced(present)); // A retry.
         }
         var refusal = nameRefusal(command, image);
         if (refusal == null) {
@@ -62,7 +62,7 @@ final class TopicDecisions {
         if (command.topicId().equals(Uuid.ZERO_UUID) || image.topic(command.topicId()) != null) {
             return new Refused(
                     Errors.INVALID_REQUEST,
-                    "Topic id %s cannot be given to a new topic.".formatted(command.topicId()));
+                    "Topic ID %s is reserved or already in use.".formatted(command.topicId()));
         }
         return null;
     }
@@ -92,8 +92,8 @@ final class TopicDecisions {
                         command.partitionCount(), replicationFactorOf(command, image), image);
     }
 
-    /// Internal topics are created by nobody's wish in particular: on a small cluster they get as
-    /// many replicas as there are nodes, rather than never come to be.
+    /// Caps the replication factor of internal topics at the number of registered nodes. They are
+    /// created automatically, and could otherwise never be created on a small cluster.
     static int replicationFactorOf(CreateTopic command, ClusterImage image) {
         int registered = image.nodes().size();
         return Topic.isInternal(command.name()) && registered > 0
@@ -171,7 +171,7 @@ final class TopicDecisions {
         if (command.assignment().size() != added) {
             return new Refused(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "%s partition(s) are to be added, but %s assignment(s) are given."
+                    "Attempted to add %s partition(s), but %s assignment(s) were specified."
                             .formatted(added, command.assignment().size()));
         }
         return Assignments.refusal(command.assignment(), image, replicationFactor);

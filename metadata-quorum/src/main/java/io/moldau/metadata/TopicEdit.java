@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Some partitions of one topic on their way to another image.
+/// Accumulates changes to the partitions of one topic, copying the partition list on the first
+/// change.
 final class TopicEdit {
     private final TopicImage before;
     private @Nullable List<PartitionImage> partitions;
@@ -17,7 +18,7 @@ final class TopicEdit {
         return (partitions == null ? before.partitions() : partitions).get(partition);
     }
 
-    @SuppressWarnings("ReferenceEquality") // A partition that did not change is the same one.
+    @SuppressWarnings("ReferenceEquality") // An unchanged partition is the same instance.
     TopicEdit set(int partition, PartitionImage image) {
         if (get(partition) != image) {
             partitions = partitions == null ? new ArrayList<>(before.partitions()) : partitions;

@@ -7,7 +7,7 @@ import org.apache.kafka.common.internals.Topic;
 /// A topic; the n-th element of `partitions` is partition n.
 public record TopicImage(Uuid id, String name, List<PartitionImage> partitions) {
 
-    /// True for the topics that Kafka keeps for itself, such as `__consumer_offsets`.
+    /// Returns true for Kafka's internal topics, such as `__consumer_offsets`.
     public boolean internal() {
         return Topic.isInternal(name);
     }

@@ -9,17 +9,17 @@ import java.util.HashMap;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/// Places the replicas that a command leaves open, before it is submitted: it then carries them
-/// along.
+/// Adds an explicit replica assignment to a command before it is submitted.
 ///
-/// What every node decides for itself can never be decided otherwise, or nodes of two versions
-/// would differ. So the better placement is the business of the node that asks, and any version
-/// takes it as it takes an operator's own.
+/// The placement that the state machine computes can never change, or nodes of different versions
+/// would diverge. The submitting node therefore computes the more even placement, and every version
+/// applies it like a manual assignment.
 public final class TopicPlacement {
     private TopicPlacement() {}
 
-    /// The command with its replicas; the very same one if it names them already, asks for
-    /// something else, or is for the metadata to refuse or to place on nodes that are away.
+    /// Returns the command with an assignment. Returns the same instance if the command already has
+    /// one, creates no partitions, is invalid, or needs more replicas than there are eligible
+    /// nodes.
     public static MetadataCommand placed(MetadataCommand command, ClusterImage image) {
         return switch (command) {
             case CreateTopic create when create.assignment().isEmpty() ->

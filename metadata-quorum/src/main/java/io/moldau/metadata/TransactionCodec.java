@@ -27,7 +27,7 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
-/// Transactions to and from their contracts: what is asked for, and what snapshots keep.
+/// Converts transaction commands and transaction state to and from their protobuf messages.
 final class TransactionCodec {
     private TransactionCodec() {}
 
@@ -245,8 +245,7 @@ final class TransactionCodec {
             case ABORTED -> new Past(decode(proto.getPast()), Step.ABORTED);
             case UNRECOGNIZED ->
                     throw new IllegalArgumentException(
-                            "a step of a transaction that this version does not know: a newer one"
-                                    + " wrote it");
+                            "unknown transaction operation: it was written by a newer version of Moldau");
         };
     }
 
@@ -269,7 +268,7 @@ final class TransactionCodec {
                 HashTreePSet.from(ProtoValues.partitions(proto.getUnmarkedList())));
     }
 
-    // ---- parts of both ----
+    // ---- shared values ----
 
     private static Producer encode(ProducerEpoch producer) {
         return Producer.newBuilder()

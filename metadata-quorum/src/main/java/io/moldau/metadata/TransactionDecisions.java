@@ -18,23 +18,25 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSet;
 
-/// Decides what becomes of transactions. What a producer asks for holds or not by its epoch, which
-/// only this raises: whoever comes with another one is a predecessor, or late.
+/// Applies transaction commands. A command is valid only in the producer's current epoch, which
+/// only this class bumps. A command with another epoch is delayed or comes from a fenced producer.
 ///
-/// Source: KIP-98; KIP-360 (a producer may ask for its next epoch); KIP-890 (each transaction has
-/// an epoch of its own).
+/// See KIP-98, KIP-360 (a producer may request an epoch bump) and KIP-890 (each transaction has its
+/// own epoch).
 final class TransactionDecisions {
-    /// Transactions of one producer that may wait for their markers while the next one is open.
+    /// The number of ended transactions with pending markers at which a producer cannot start
+    /// another one.
     private static final int UNMARKED_MAX = 100;
 
-    /// The same below feature level 4.
+    /// The same limit below feature level 4.
     private static final int UNMARKED_MAX_ONCE = 5;
 
-    /// More partitions than that are not expected: each costs every end of a transaction a look.
+    /// The maximum number of expected partitions. Each one adds work to the end of every
+    /// transaction.
     private static final int EXPECTED_MAX = 100;
 
-    /// Each so many epochs nothing is expected, or a partition that is not written to any more
-    /// would be for good.
+    /// The expected partitions are cleared once in this many epochs. Otherwise a partition that the
+    /// producer no longer writes to would remain expected forever.
     private static final int EXPECTED_EPOCHS = 64;
 
     private TransactionDecisions() {}
@@ -55,7 +57,8 @@ final class TransactionDecisions {
         }
         var open = known.underWay(command.nowMs());
         var aborted = open == null ? image : withDecided(known, open, true, false, image);
-        // Whoever does not say who it was is another process: its predecessor may not come back.
+        // A request without a producer ID comes from a new instance, so the previous instance must
+        // not be able to retry.
         var past = asked == null ? null : new Past(asked, Step.REPLACED);
         var next = successor(known.producer(), image);
         if (asked == null && known.open() != null && next.epoch() > 0 && skipsAbortEpoch(image)) {
@@ -64,12 +67,14 @@ final class TransactionDecisions {
         return begun(command, next, past, aborted);
     }
 
-    /// In Kafka the abort markers take one epoch, and the new producer gets the one after it.
+    /// Returns true if, as in Kafka, the abort markers use one epoch and the new producer gets the
+    /// next one.
     private static boolean skipsAbortEpoch(ClusterImage image) {
         return image.featureLevel() >= ClusterImage.ORDERED_TRANSACTIONS_LEVEL;
     }
 
-    /// An answer may have been lost. Nobody else has begun since, or there were another past.
+    /// Returns true if the request is a retry after a lost response. Had another producer
+    /// initialized since, the last operation would differ.
     private static boolean isDoneAlready(TransactionImage known, ProducerEpoch asked) {
         return known.open() == null
                 && known.past() != null
@@ -95,7 +100,7 @@ final class TransactionDecisions {
                 new Outcome.ProducerBegun(producer));
     }
 
-    /// The next epoch, or a new producer where they have come to their end.
+    /// Returns the next epoch, or a new producer ID if the epochs are exhausted.
     private static ProducerEpoch successor(ProducerEpoch producer, ClusterImage image) {
         return producer.isLast()
                 ? new ProducerEpoch(image.parts().nextProducerId(), (short) 0)
@@ -114,7 +119,7 @@ final class TransactionDecisions {
                 return refused(
                         image,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                        "A partition of the transaction does not exist any more.");
+                        "A partition of the transaction no longer exists.");
             }
         }
         var open = known.openOrNext(command.nowMs()).with(command.partitions());
@@ -124,7 +129,7 @@ final class TransactionDecisions {
         return done(new ImageEdit(image).put(known.with(open, command.nowMs())).done());
     }
 
-    /// Why the producer cannot go on with its transaction, or begin one.
+    /// Returns a rejection if the producer cannot continue or start a transaction, otherwise null.
     private static @Nullable Refused refusal(
             @Nullable TransactionImage known,
             String transactionalId,
@@ -139,12 +144,13 @@ final class TransactionDecisions {
         return known.open() == null && mustWait(known, image)
                 ? new Refused(
                         Errors.CONCURRENT_TRANSACTIONS,
-                        "The last transaction of %s has no marker yet in some partition."
+                        "The previous transaction of %s still has pending markers."
                                 .formatted(transactionalId))
                 : null;
     }
 
-    /// In one epoch nobody could tell the last transaction's records from the next one's.
+    /// Returns true if the next transaction must wait for markers. Within one epoch, only the
+    /// marker separates the records of consecutive transactions.
     private static boolean mustWait(TransactionImage known, ClusterImage image) {
         return image.transactions().decided(known.producer()) != null
                 || lacksManyMarkers(known.transactionalId(), image);
@@ -162,7 +168,7 @@ final class TransactionDecisions {
     private static Refused unknown(String transactionalId) {
         return new Refused(
                 Errors.INVALID_PRODUCER_ID_MAPPING,
-                "No producer has the transactional id %s.".formatted(transactionalId));
+                "The transactional ID %s is not assigned to a producer.".formatted(transactionalId));
     }
 
     private static Refused stranger(TransactionImage known, ProducerEpoch asking) {
@@ -171,7 +177,7 @@ final class TransactionDecisions {
                 now.producerId() == asking.producerId()
                         ? Errors.PRODUCER_FENCED
                         : Errors.INVALID_PRODUCER_ID_MAPPING,
-                "Producer %s of epoch %s has the transactional id %s by now, not %s of epoch %s."
+                "Producer %s with epoch %s now owns the transactional ID %s, not producer %s with epoch %s."
                         .formatted(
                                 now.producerId(),
                                 now.epoch(),
@@ -218,7 +224,7 @@ final class TransactionDecisions {
             return new Decision(image, stranger(known, command.producer()));
         }
         var open = known.underWay(command.nowMs());
-        // Of what a producer wants to give up nothing may have arrived here.
+        // A producer may abort a transaction of which no command has arrived.
         if (open == null && (command.isCommit() || !command.nextEpoch())) {
             return refused(
                     image,
@@ -247,8 +253,9 @@ final class TransactionDecisions {
                 new Outcome.ProducerBegun(next));
     }
 
-    /// The partitions in which nodes of feature level 4 start the next transaction without a
-    /// command. This version never does, but must reach the same state while it is at that level.
+    /// Returns the partitions in which nodes of feature level 4 start the next transaction without
+    /// a command. This version never does that, but must reach the same state while the cluster is
+    /// at that level.
     private static PSet<PartitionId> expectedAfter(
             OpenTransaction ended, TransactionImage known, ClusterImage decided) {
         var partitions = ended.partitions();

@@ -6,16 +6,17 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PSet;
 
-/// A producer that has a transactional id, and its transaction.
+/// The state of one transactional ID: its producer and its open transaction.
 ///
-/// @param producer who may write under this id now; all others are fenced
-/// @param timeoutMs how long a transaction of it may last
-/// @param changedAtMs when it was last heard of: wall-clock time of the node through which
-/// @param open null when no transaction is under way
+/// @param producer the current producer ID and epoch; all others are fenced
+/// @param timeoutMs the transaction timeout
+/// @param changedAtMs the time of the last update, from the wall clock of the node that submitted
+///     the command
+/// @param open the open transaction, or null
 /// @param expected partitions in which a node of feature level 4 may have started the producer's
-///   next transaction without a command. Set only at that level, and cleared when that transaction
-///   ends
-/// @param past how the producer came to where it is; null for one that has just begun
+///     next transaction without a command. Set only at that level, and cleared when that
+///     transaction ends
+/// @param past the operation that led to the current state; null for a newly initialized producer
 public record TransactionImage(
         String transactionalId,
         ProducerEpoch producer,
@@ -30,43 +31,45 @@ public record TransactionImage(
 
     static final PSet<PartitionId> NONE_EXPECTED = HashTreePSet.empty();
 
-    /// What the producer did last. Whoever asks for the same again, in doubt, gets the same answer.
+    /// The producer's last operation, kept so that a retry gets the same response.
     public record Past(ProducerEpoch producer, Step step) {}
 
-    /// Steps that a producer may ask for twice.
+    /// The operations that a producer may retry.
     public enum Step {
         REPLACED,
         COMMITTED,
         ABORTED
     }
 
-    /// Whether a transaction has been open for longer than its producer allowed.
+    /// Returns true if a transaction has been open for longer than its timeout.
     public boolean isOverdue(long nowMs) {
         return open != null && nowMs - open.startedAtMs() > timeoutMs;
     }
 
-    /// Whether the producer's transaction, begun or not, may have records in all of these.
+    /// Returns true if the producer's open or expected transaction includes all of the partitions.
     public boolean mayWriteTo(Collection<PartitionId> partitions) {
         return partitions().containsAll(partitions);
     }
 
-    /// Where its transaction may have records; an open one has all that were expected.
+    /// Returns the partitions in which the transaction may have records. An open transaction
+    /// includes all expected partitions.
     PSet<PartitionId> partitions() {
         return open == null ? expected : open.partitions();
     }
 
-    /// The transaction that may be under way, whether the metadata has heard of it or not.
+    /// Returns the open transaction, or one that may have started in the expected partitions
+    /// without a command, or null.
     @Nullable OpenTransaction underWay(long nowMs) {
         return open == null && !expected.isEmpty() ? begun(nowMs) : open;
     }
 
-    /// The open transaction's offset commits for `group`, oldest first.
+    /// Returns the open transaction's offset commits for `group`, oldest first.
     List<PendingCommit> pendingCommits(String group) {
         var commits = open == null ? null : open.offsets().get(group);
         return commits == null ? List.of() : commits;
     }
 
-    /// The open transaction, or the next one.
+    /// Returns the open transaction, or a new one if there is none.
     OpenTransaction openOrNext(long nowMs) {
         return open == null ? begun(nowMs) : open;
     }
@@ -80,7 +83,7 @@ public record TransactionImage(
                 transactionalId, producer, timeoutMs, nowMs, nowOpen, expected, past);
     }
 
-    /// Without the partitions of a topic that is gone.
+    /// Returns a copy without the given partitions of a deleted topic.
     TransactionImage without(Collection<PartitionId> gone) {
         return new TransactionImage(
                 transactionalId,

@@ -12,8 +12,8 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 
-/// The transactional producers of a cluster, their transactions, and what is left to do of those
-/// that have ended. Immutable, as the image that it is a part of.
+/// The transactional producers of a cluster, their open transactions, and the ended transactions
+/// that still have pending markers. Immutable.
 public final class TransactionsImage {
     static final TransactionsImage EMPTY =
             new TransactionsImage(
@@ -26,7 +26,7 @@ public final class TransactionsImage {
     private final PMap<Long, String> idsByProducer;
     private final PMap<ProducerEpoch, DecidedTransaction> decided;
 
-    /// Transactional ids by group: whose open transactions commit offsets for it.
+    /// For each group, the transactional IDs whose open transactions include it.
     private final PMap<String, PSet<String>> idsByGroup;
 
     private TransactionsImage(
@@ -48,13 +48,13 @@ public final class TransactionsImage {
         return byId.get(transactionalId);
     }
 
-    /// The one whose producer has that id now.
+    /// Returns the state of the transactional ID that currently has this producer ID, or null.
     public @Nullable TransactionImage ofProducer(long producerId) {
         var id = idsByProducer.get(producerId);
         return id == null ? null : byId.get(id);
     }
 
-    /// Those that still lack markers.
+    /// Returns the ended transactions that have pending markers.
     public Collection<DecidedTransaction> decided() {
         return decided.values();
     }
@@ -63,7 +63,7 @@ public final class TransactionsImage {
         return decided.get(producer);
     }
 
-    /// Those of one transactional id.
+    /// Returns true if no ended transaction of the transactional ID has pending markers.
     public boolean isMarked(String transactionalId) {
         for (var transaction : decided.values()) {
             if (transaction.transactionalId().equals(transactionalId)) {
@@ -73,7 +73,7 @@ public final class TransactionsImage {
         return true;
     }
 
-    /// What Kafka's tools call the state of a producer's transaction.
+    /// Returns the transaction state under the name that Kafka's tools use.
     public String stateOf(TransactionImage transaction) {
         if (transaction.open() != null) {
             return "Ongoing";
@@ -86,12 +86,12 @@ public final class TransactionsImage {
         return when + (past.step() == TransactionImage.Step.COMMITTED ? "Commit" : "Abort");
     }
 
-    /// Whether the partition is part of the producer's open transaction.
+    /// Returns true if the partition is part of the producer's open transaction.
     public boolean includes(ProducerEpoch producer, PartitionId partition) {
         return includes(producer, List.of(partition));
     }
 
-    /// Whether all of the partitions are part of the producer's open transaction.
+    /// Returns true if all of the partitions are part of the producer's open transaction.
     public boolean includes(ProducerEpoch producer, Collection<PartitionId> partitions) {
         var transaction = ofProducer(producer.producerId());
         return transaction != null
@@ -100,8 +100,8 @@ public final class TransactionsImage {
                 && transaction.open().partitions().containsAll(partitions);
     }
 
-    /// Whether the producer has no open transaction, but a node of feature level 4 may have started
-    /// one in the partition without a command.
+    /// Returns true if the producer has no open transaction, but a node of feature level 4 may have
+    /// started one in the partition without a command.
     public boolean expects(ProducerEpoch producer, PartitionId partition) {
         var transaction = ofProducer(producer.producerId());
         return transaction != null
@@ -110,7 +110,7 @@ public final class TransactionsImage {
                 && transaction.expected().contains(partition);
     }
 
-    /// Partitions for which open transactions are to commit offsets of the group.
+    /// Returns the partitions for which open transactions have pending offsets of the group.
     public Set<PartitionId> unstable(String group) {
         if (!idsByGroup.containsKey(group)) {
             return Set.of();
@@ -124,19 +124,19 @@ public final class TransactionsImage {
         return partitions;
     }
 
-    /// Whether an open transaction has offsets of the group.
+    /// Returns true if an open transaction has offsets of the group.
     public boolean hasPendingOffsets(String group) {
         return idsByGroup.containsKey(group)
                 && withGroup(group).stream()
                         .anyMatch(transaction -> !transaction.pendingCommits(group).isEmpty());
     }
 
-    /// The groups for which an open transaction has offsets.
+    /// Returns the groups for which an open transaction has offsets.
     public List<String> groupsWithPendingOffsets() {
         return idsByGroup.keySet().stream().filter(this::hasPendingOffsets).toList();
     }
 
-    /// The producers whose open transactions include the group.
+    /// Returns the producers whose open transactions include the group.
     List<TransactionImage> withGroup(String group) {
         var ids = idsByGroup.get(group);
         return ids == null ? List.of() : ids.stream().map(byId::get).toList();
@@ -161,7 +161,7 @@ public final class TransactionsImage {
                 groupsOf(id, before == null ? null : before.open(), transaction.open()));
     }
 
-    @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
+    @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
     private PMap<String, PSet<String>> groupsOf(
             String id, @Nullable OpenTransaction before, @Nullable OpenTransaction after) {
         var old = before == null ? HashTreePMap.<String, Object>empty() : before.offsets();
@@ -194,7 +194,7 @@ public final class TransactionsImage {
                 groupsOf(id, transaction.open(), null));
     }
 
-    /// One that lacks no marker any more is forgotten.
+    /// Stores an ended transaction, or removes it if it has no pending markers left.
     TransactionsImage put(DecidedTransaction transaction) {
         return new TransactionsImage(
                 byId,
@@ -205,7 +205,8 @@ public final class TransactionsImage {
                 idsByGroup);
     }
 
-    /// Without the partitions of a topic that is deleted: nobody will mark them.
+    /// Returns a copy without the partitions of a deleted topic, whose markers will never be
+    /// written.
     TransactionsImage withoutTopic(Uuid topicId) {
         Predicate<PartitionId> isGone = partition -> partition.topicId().equals(topicId);
         var left = this;
@@ -238,7 +239,7 @@ public final class TransactionsImage {
 
     @Override
     public String toString() {
-        return "%s producers, %s transactions without all markers"
+        return "%s producers, %s transactions with pending markers"
                 .formatted(byId.size(), decided.size());
     }
 }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ScramMechanism;
 
-/// Users to and from their contracts: what is asked for, and what snapshots keep.
+/// Converts user commands and SCRAM credentials to and from their protobuf messages.
 final class UserCodec {
     private UserCodec() {}
 

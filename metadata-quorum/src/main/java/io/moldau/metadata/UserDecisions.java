@@ -11,7 +11,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides who is a user.
+/// Applies the commands that create, change and delete users and their SCRAM credentials.
 final class UserDecisions {
     private UserDecisions() {}
 
@@ -51,7 +51,7 @@ final class UserDecisions {
         }
         var wrong =
                 wanted.credentials().isEmpty()
-                        ? "A user needs a credential."
+                        ? "A user must have at least one credential."
                         : unacceptable(wanted.name(), wanted.credentials());
         return wrong == null
                 ? put(wanted, image)
@@ -67,13 +67,13 @@ final class UserDecisions {
     private static @Nullable String unacceptable(
             String name, Map<ScramMechanism, SaltedCredential> credentials) {
         if (name.isEmpty()) {
-            return "A user needs a name.";
+            return "The user name must not be empty.";
         }
         for (var credential : credentials.values()) {
             int iterations = credential.iterations();
             if (iterations < SaltedCredential.ITERATIONS_MIN
                     || iterations > SaltedCredential.ITERATIONS_MAX) {
-                return "%s iterations are given, but there must be %s to %s."
+                return "The number of iterations is %s, but must be between %s and %s."
                         .formatted(
                                 iterations,
                                 SaltedCredential.ITERATIONS_MIN,

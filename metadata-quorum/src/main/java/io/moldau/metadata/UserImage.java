@@ -3,9 +3,9 @@ package io.moldau.metadata;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ScramMechanism;
 
-/// A user that the cluster keeps.
+/// A user stored in the cluster metadata.
 ///
-/// @param credentials one at least
-/// @param admin may do everything, whatever the access rules say
+/// @param credentials the SCRAM credentials; never empty
+/// @param admin true for a super user, which is authorized for all operations regardless of ACLs
 public record UserImage(
         String name, Map<ScramMechanism, SaltedCredential> credentials, boolean admin) {}

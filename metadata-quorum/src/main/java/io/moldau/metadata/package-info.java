@@ -1,12 +1,10 @@
-/// What the cluster knows of itself, and how a command changes it.
+/// The cluster's metadata model: the immutable [ClusterImage], the [MetadataCommand]s that change
+/// it, their [Outcome]s, and the tables of committed offsets.
 ///
-/// What lives here: the commands, the refusals, the immutable [ClusterImage], and
-/// [MetadataMachine], which decides a command on an image. What it may touch: the contracts in
-/// `proto.metadata` and Kafka's error codes; no clock, no chance, no I/O, no thread. Who calls it:
-/// the quorum, for every command that was replicated; the broker, to decide "validate only"
-/// requests on the current image.
+/// The classes read no clock, generate no random numbers, do no I/O and start no threads. The
+/// `decision` subpackage applies commands to images, and `codec` serializes commands and snapshots.
 ///
-/// Source: Kafka's `metadata` module for the shape (decide first, replay second; immutable images).
+/// The immutable images follow the design of Kafka's `metadata` module.
 @NullMarked
 package io.moldau.metadata;
 

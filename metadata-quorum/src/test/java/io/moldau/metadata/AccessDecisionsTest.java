@@ -58,13 +58,13 @@ class AccessDecisionsTest {
     @Test
     void refusesWhatCouldNeverMatch() {
         assertThat(mistakeOf(rule(ResourceType.TOPIC, "", "User:edu")))
-                .isEqualTo("The rule names no resource.");
+                .isEqualTo("The ACL's resource name must not be empty.");
         assertThat(mistakeOf(rule(ResourceType.CLUSTER, "mine", "User:edu")))
-                .isEqualTo("The only name of a CLUSTER resource is kafka-cluster.");
+                .isEqualTo("The only valid name for a CLUSTER resource is kafka-cluster.");
         assertThat(mistakeOf(rule(ResourceType.TOPIC, "orders", "edu")))
-                .isEqualTo("A principal is a type and a name, such as User:alice, and not 'edu'.");
+                .isEqualTo("A principal must have the form type:name, such as User:alice, but is 'edu'.");
         assertThat(mistakeOf(rule(ResourceType.UNKNOWN, "orders", "User:edu")))
-                .startsWith("The rule has a part that is not known");
+                .startsWith("The ACL contains an unknown or unsupported element");
     }
 
     private static String mistakeOf(AclBinding rule) {

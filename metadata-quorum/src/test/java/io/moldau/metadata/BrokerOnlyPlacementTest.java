@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 
-/// Brokers 1 and 2, and the controller-only node 9.
+/// Uses a cluster with the brokers 1 and 2 and the controller-only node 9.
 class BrokerOnlyPlacementTest {
     private ClusterImage image = withController(Images.cluster(2));
 

@@ -57,7 +57,7 @@ class FeatureDecisionsTest {
         assertThat(refused.error()).isEqualTo(Errors.INVALID_UPDATE_VERSION);
         assertThat(refused.message())
                 .isEqualTo(
-                        "Node 2 knows feature level 1, not 2: upgrade it, or remove it if it is gone.");
+                        "Node 2 supports feature level 1, not 2: upgrade it, or remove it if it is no longer in use.");
     }
 
     @Test
@@ -65,7 +65,7 @@ class FeatureDecisionsTest {
         var raised = after(RAISE, clusterOf(knowing(2, 1, 1)));
 
         assertThat(refusal(new RaiseFeatureLevel(CLUSTER, 1), raised).message())
-                .isEqualTo("The cluster has reached feature level 2 and cannot go back to 1.");
+                .isEqualTo("The cluster has reached feature level 2 and cannot be downgraded to 1.");
     }
 
     @Test
@@ -74,10 +74,10 @@ class FeatureDecisionsTest {
 
         assertThat(refusal(knowing(1, 1, 7), raised).message())
                 .isEqualTo(
-                        "Node 1 knows feature level 1, but the cluster has reached 2: start it with a newer version of Moldau.");
+                        "Node 1 supports feature level 1, but the cluster has reached 2: start it with a newer version of Moldau.");
     }
 
-    /// What it is to a node of the first release, which reads no more than the name.
+    /// A node of the first release reads only the cluster ID of this command.
     @Test
     void isTheClustersNameOnceMoreToTheFirstRelease() throws IOException {
         var written = CommandCodec.encode(RAISE).getNameCluster();

@@ -75,8 +75,8 @@ class GiveUpReplicaTest {
         assertThat(partition().partitionEpoch()).isEqualTo(1);
     }
 
-    /// Its leader would ask for it to be in sync again, on the strength of what it has lost, as
-    /// often as it gives up.
+    /// Otherwise the leader would keep adding the follower back to the ISR, based on its
+    /// acknowledgements of the lost records.
     @Test
     void whatAFollowerToldOfRecordsThatItLostCountsNoMore() {
         topic(1, 1, 2, 3);
@@ -101,7 +101,7 @@ class GiveUpReplicaTest {
         assertThat(partition().leaderEpoch()).isEqualTo(1);
     }
 
-    /// A full disk has lost nothing, so the replica that is left knows all that was acknowledged.
+    /// A full disk loses no records, so the remaining replica has all acknowledged records.
     @Test
     void theLastInSyncGoesOnIfItHasLostNothing() {
         topic(2, 1, 2);
@@ -127,7 +127,8 @@ class GiveUpReplicaTest {
         assertThat(partition().leader()).isEqualTo(2);
     }
 
-    /// It was away when the last one failed, and is eligible: it takes over when it is told.
+    /// Node 2 is in the ELR but was fenced when the leader failed. It takes over when the leader
+    /// repeats the command.
     @Test
     void whoBecomesAvailableLaterTakesOverWhenAskedAgain() {
         topic(2, 1, 2);

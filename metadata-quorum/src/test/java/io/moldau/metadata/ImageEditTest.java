@@ -32,7 +32,7 @@ class ImageEditTest {
         // when / then
         assertThatThrownBy(() -> edit.put(topic(3, 8)))
                 .isInstanceOf(InvariantError.class)
-                .hasMessage("leader epoch of partition 0 fell from 5 to 3");
+                .hasMessage("leader epoch of partition 0 decreased from 5 to 3");
     }
 
     @Test
@@ -43,6 +43,6 @@ class ImageEditTest {
         // when / then
         assertThatThrownBy(() -> edit.nextProducerId(2000))
                 .isInstanceOf(InvariantError.class)
-                .hasMessage("producer ids fell from 3000 to 2000");
+                .hasMessage("next producer ID decreased from 3000 to 2000");
     }
 }

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
-/// Images and commands that several tests begin with.
+/// Factories for the images and commands that several tests use.
 public final class Images {
     private Images() {}
 
@@ -59,7 +59,7 @@ public final class Images {
         return new FenceNode(id, epoch(id, image));
     }
 
-    /// A change of the ISR to `members`, each in its present epoch.
+    /// Returns a command that changes the ISR to `members`, each with its current node epoch.
     public static ChangeIsr isr(Uuid topic, int partition, ClusterImage image, Integer... members) {
         var now = Objects.requireNonNull(image.topic(topic)).partitions().get(partition);
         var isr = new ArrayList<IsrMember>();
@@ -73,7 +73,7 @@ public final class Images {
         return CreateTopic.placed(name, id(number), partitions, replicas, Map.of(), 1);
     }
 
-    /// A cluster of `nodes` nodes, numbered from 1, all of them alive.
+    /// Returns a cluster of `nodes` unfenced nodes, numbered from 1.
     public static ClusterImage cluster(int nodes) {
         var image = ClusterImage.empty();
         for (int id = 1; id <= nodes; id++) {

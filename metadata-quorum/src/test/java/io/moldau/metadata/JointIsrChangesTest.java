@@ -34,7 +34,7 @@ class JointIsrChangesTest {
         return image;
     }
 
-    /// Many of them fit; others are stale, or about what is not there.
+    /// Many of the changes are valid; others are stale or refer to unknown partitions.
     @Provide
     Arbitrary<List<ChangeIsr>> changes() {
         var isr =
@@ -73,7 +73,8 @@ class JointIsrChangesTest {
         assertThat(decision.image().topics()).containsExactlyElementsOf(expected.topics());
     }
 
-    /// A node with a thousand partitions is back: 36 bytes each, one by one.
+    /// Models a node with 1,000 partitions rejoining the ISRs. As separate commands, the changes
+    /// take 36 bytes each.
     @Test
     void takeAFewBytesForEachPartition() {
         var image = after(topic("many", 9, 1000, 3), cluster(3));

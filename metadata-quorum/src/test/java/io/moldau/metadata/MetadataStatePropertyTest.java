@@ -52,7 +52,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Many commands over few names, so that they meet.
+/// Generates many commands over few names, so that they often affect the same resources.
 class MetadataStatePropertyTest extends StateProperties {
     private static final List<String> TOPICS = List.of("a", "b.c", "b_c", "d");
     private static final List<ConfigOp> OPS =

@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class NodeDecisionsTest {
-    /// Nodes 1, 2 and 3 keep `t`, led by 1; node 1 alone keeps `alone`.
+    /// Topic `t` has the replicas 1, 2 and 3 and the leader 1. Topic `alone` has only replica 1.
     private static ClusterImage threeNodes(int minIsr) {
         var configs = Map.of("min.insync.replicas", Integer.toString(minIsr));
         var image = cluster(3);
@@ -113,8 +113,8 @@ class NodeDecisionsTest {
         assertThat(t(image).lastKnownElr()).isEmpty();
     }
 
-    /// Classic bug 8, which KIP-966 ended: the last replica standing crashes, loses its tail, and
-    /// leads again all the same while others had all that was committed.
+    /// Classic bug 8, fixed by KIP-966: the last in-sync replica crashes, loses the end of its log,
+    /// and is elected again although another replica has all committed records.
     @Test
     void theLastReplicaStandingDoesNotLeadAfterACrashWhereAnotherHasAll() {
         var image = fenced(threeNodes(2), 3, 2, 1);
@@ -201,8 +201,8 @@ class NodeDecisionsTest {
         assertThat(error(new UnfenceNode(1, former), image)).isEqualTo(Errors.STALE_BROKER_EPOCH);
     }
 
-    /// Classic bug 19: sent before the crash, it arrives when the node's next life has registered
-    /// already.
+    /// Classic bug 19: a registration sent before a crash arrives after the node's next incarnation
+    /// has registered.
     @Test
     void refusesARegistrationThatComesLate() {
         var image = threeNodes(1);
@@ -291,7 +291,7 @@ class NodeDecisionsTest {
         assertThat(t(image).lastKnownElr()).isEmpty();
     }
 
-    /// The loss of a node that keeps 10,000 partitions is decided while clients wait.
+    /// Clients wait while a node with 10,000 partitions is being fenced.
     @Test
     void fencesANodeOfTenThousandPartitionsInMilliseconds() {
         var image = cluster(3);

@@ -29,7 +29,8 @@ class OffsetBlockTest {
     private static final int TOPICS = 3;
     private static final int PARTITIONS = 200;
 
-    /// Three topics; commits may name a fourth, and partitions that are not there.
+    /// Creates three topics. Commits may also refer to a fourth topic and to partitions that do not
+    /// exist.
     private static MetadataState state() {
         var state = new MetadataState();
         state.apply(node(1, 1, null));
@@ -64,7 +65,7 @@ class OffsetBlockTest {
                         new CommitOffsets(group, time, expiry, rows, -1));
     }
 
-    /// The dull way: one offset after the other into a map.
+    /// Compares with a simple model that puts each offset into a map.
     @Property(tries = 200)
     void holdsWhatWasCommitted(@ForAll("commits") CommitOffsets commit) throws IOException {
         var expected = new HashMap<TopicPartition, OffsetAndMetadata>();
@@ -100,7 +101,8 @@ class OffsetBlockTest {
         assertThat(CommandCodec.formOf(commit, 2)).isInstanceOf(CommitBlock.class);
     }
 
-    /// What a node pays for a commit that another one brought: 50 partitions were 7,950 bytes.
+    /// Bounds the size of a commit of 50 partitions, and the memory that each node allocates to
+    /// apply it.
     @Test
     void costsTheNodesThatApplyItNextToNothing() throws IOException {
         var rows = new ArrayList<PartitionCommit>();

@@ -65,7 +65,7 @@ class OffsetHistoryTest {
         state.apply(
                 new SaveGroup(
                         new GroupImage("g", 3, "consumer", null, null, 6_000, List.of()), -1));
-        commit("g", 9_000, 0); // An operator moves it back to the beginning.
+        commit("g", 9_000, 0); // An operator resets the offset.
 
         assertThat(past("g")).containsExactly(place(0, 10), place(5_000, 20));
     }
@@ -128,7 +128,7 @@ class OffsetHistoryTest {
         assertThat(again.toByteArray()).isEqualTo(out.toByteArray());
     }
 
-    /// Older nodes could not read its snapshots.
+    /// Older nodes could not read a snapshot that contains a history.
     @Test
     void aClusterOfMixedVersionsKeepsNone() {
         var young = new MetadataState();

@@ -24,11 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Committed offsets in snapshots, as each feature level has them.
+/// Tests the snapshot format of committed offsets at each feature level.
 class OffsetSnapshotTest {
     private static final int PARTITIONS = 100;
 
-    /// Five members of a group, each of which commits for its part of a topic at its own time.
+    /// Returns a state in which five members of a group have each committed their partitions at a
+    /// different time.
     private static MetadataState state(int featureLevel) {
         var state = new MetadataState();
         state.apply(new NameCluster("c"));
@@ -70,7 +71,8 @@ class OffsetSnapshotTest {
                 .isEqualTo(saved.offsets().all("g"));
     }
 
-    /// Nodes of the first release may take the cluster back until it has left their level.
+    /// The cluster can be rolled back to the first release until a higher feature level is
+    /// finalized.
     @Test
     void areWrittenAsBeforeUntilTheUpgradeIsFinalized() throws IOException {
         assertThat(kinds(snapshot(state(1)))).contains(KindCase.OFFSETS);
@@ -79,7 +81,7 @@ class OffsetSnapshotTest {
         assertThat(kinds(snapshot(state(2)))).doesNotContain(KindCase.OFFSETS);
     }
 
-    /// Fifteen bytes each before.
+    /// The format of feature level 1 takes 15 bytes per offset.
     @Test
     void takeAFewBytesEach() throws IOException {
         var state = state(2);

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class PartitionIdTest {
-    /// Their hashes lie side by side, as they do by chance where topics are many.
+    /// The hash codes of these partitions are adjacent, which also happens by chance with many
+    /// topics.
     @Test
     @Timeout(value = 20, unit = TimeUnit.SECONDS)
     void thePartitionsOfLargeTopicsAreCopiedInNoTime() {

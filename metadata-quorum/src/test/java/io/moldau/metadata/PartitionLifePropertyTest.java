@@ -36,8 +36,9 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Nodes come, go, stop and lose their disks in any order, while leaders report who is in sync,
-/// operators move partitions, and records are committed whenever the high watermark may move.
+/// Nodes restart, are fenced, shut down and lose their disks in random order, while leaders change
+/// the ISR and operators reassign partitions. Records are assumed to be committed whenever the high
+/// watermark can advance.
 class PartitionLifePropertyTest {
     private static final int NODES = 5;
 
@@ -54,10 +55,10 @@ class PartitionLifePropertyTest {
 
         record Unregister(int node) implements Step {}
 
-        /// The leader reports the nodes of the bit set, as far as it could know them in sync.
+        /// The leader proposes an ISR of itself and the replicas in the bit set.
         record Report(int partition, int bits) implements Step {}
 
-        /// One node cannot use its replica; with `lost` its log is not what it was.
+        /// A node cannot use its replica. If `lost` is true, its log has lost records.
         record GiveUp(int node, int partition, boolean lost) implements Step {}
 
         record Elect(int partition, boolean unclean) implements Step {}
@@ -105,7 +106,8 @@ class PartitionLifePropertyTest {
                 .ofMaxSize(80);
     }
 
-    /// Whatever happens, the shape of a partition is sound and its epochs tell of every change.
+    /// After every step, each partition satisfies its invariants and its epochs reflect every
+    /// change.
     @Property(tries = 1500)
     void everyPartitionStaysSound(@ForAll("steps") List<Step> steps) {
         var image = start();
@@ -119,8 +121,8 @@ class PartitionLifePropertyTest {
         }
     }
 
-    /// As long as anyone alive or dead is known to hold all that was committed, no one leads who
-    /// does not, unless the topic allows it.
+    /// As long as any replica, fenced or not, has all committed records, no replica without them is
+    /// elected, except by an unclean election.
     @Property(tries = 3000)
     void noLeaderLacksWhatWasCommitted(@ForAll("steps") List<Step> steps) {
         var image = start();
@@ -172,19 +174,19 @@ class PartitionLifePropertyTest {
                     Step.MinIsr _,
                     Step.Unclean _ -> {}
         }
-        complete.retainAll(now.replicas()); // Who is no replica deletes its log.
+        complete.retainAll(now.replicas()); // A removed replica deletes its log.
         if (now.leader() == NO_LEADER) {
             return;
         }
         if (complete.isEmpty() || (unclean && !complete.contains(now.leader()))) {
             complete.clear();
-            complete.add(now.leader()); // Its log is all there is from now on.
+            complete.add(now.leader()); // Its log is now authoritative.
         }
         assertThat(complete).contains(now.leader());
         if (now.isr().size() >= Math.min(minIsr(image), now.replicas().size())) {
-            complete.clear(); // Something more may be committed at any time.
+            complete.clear(); // More records may be committed at any time.
         }
-        complete.addAll(now.isr()); // They have caught up with the leader.
+        complete.addAll(now.isr()); // ISR members have caught up with the leader.
     }
 
     private static ClusterImage start() {

@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class ReassignmentDecisionsTest {
-    /// Five nodes; partition 0 of `t` is kept by 1, 2 and 3.
+    /// Returns a cluster of five nodes in which partition 0 of `t` has the replicas 1, 2 and 3.
     private static ClusterImage start() {
         return after(
                 new CreateTopic(
@@ -115,8 +115,8 @@ class ReassignmentDecisionsTest {
         assertThat(t(image).reassigning()).isFalse();
     }
 
-    /// Found by the simulation, seed 2001452: the one that an earlier move had added and that led
-    /// last was dropped, and led again later though it was no replica any more.
+    /// Found by the simulation with seed 2001452: the last leader, which an earlier reassignment
+    /// had added, was removed and later elected again although it was no longer a replica.
     @Test
     void aNewTargetKeepsWhoLedLastWhileNobodyIsInSync() {
         var image =
@@ -138,8 +138,8 @@ class ReassignmentDecisionsTest {
         assertThat(t(image).leader()).isEqualTo(4);
     }
 
-    /// Two of the originals are away, and what the move has added stands in for them: whatever was
-    /// acknowledged since is on node 1 and on node 4 only.
+    /// Two original replicas are fenced and an added replica is in the ISR, so recently
+    /// acknowledged records exist only on nodes 1 and 4.
     private static ClusterImage leaningOnWhatWasAdded() {
         var image = start();
         image = after(fence(2, image), image);
@@ -184,7 +184,7 @@ class ReassignmentDecisionsTest {
         assertThat(t(image).removingReplicas()).containsExactly(1);
     }
 
-    /// A replica that is being moved away from may be dead: it does not hold up the move.
+    /// A fenced replica that is being removed does not block the reassignment.
     @Test
     void aDeadReplicaCanBeReplaced() {
         var image = start();
@@ -249,7 +249,8 @@ class ReassignmentDecisionsTest {
                 .containsExactly(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
     }
 
-    /// Classic bug 7, KIP-903, KAFKA-15221: it was in sync in a life that it has left behind.
+    /// Classic bug 7, KIP-903, KAFKA-15221: the follower was in sync only in its previous
+    /// incarnation.
     @Test
     void aRebootedFollowerWithAStaleEpochStaysOutOfTheIsr() {
         var image = after(isr(id(1), 0, start(), 1, 2), start());
@@ -261,8 +262,8 @@ class ReassignmentDecisionsTest {
         assertThat(Images.error(beforeReboot, image)).isEqualTo(Errors.INELIGIBLE_REPLICA);
     }
 
-    /// Classic bug 10: the leader does not know whether its change was made: asking again tells,
-    /// and harms nothing.
+    /// Classic bug 10: the leader does not know whether its change was applied. A retry is safe and
+    /// reveals the result.
     @Test
     void anIsrChangeThatIsAskedForTwiceIsMadeOnce() {
         var image = start();
@@ -274,8 +275,8 @@ class ReassignmentDecisionsTest {
         assertThat(t(image).partitionEpoch()).isEqualTo(1);
     }
 
-    /// Classic bug 11, KAFKA-15021: neither one that is fenced nor one that is about to stop can
-    /// hold up the high watermark.
+    /// Classic bug 11, KAFKA-15021: a node that is fenced or in controlled shutdown must not hold
+    /// back the high watermark.
     @Test
     void oneThatIsNotEligibleDoesNotJoinTheIsr() {
         var image = after(isr(id(1), 0, start(), 1), start());
@@ -288,7 +289,7 @@ class ReassignmentDecisionsTest {
                 .isEqualTo(Errors.INELIGIBLE_REPLICA);
     }
 
-    /// Classic bug 6, KIP-320: a deposed leader does not know it yet.
+    /// Classic bug 6, KIP-320: a former leader does not yet know that it was replaced.
     @Test
     void anIsrVoteFromAnOlderLeaderEpochIsRefused() {
         var image = start();

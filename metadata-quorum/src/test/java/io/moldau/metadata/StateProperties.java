@@ -12,17 +12,17 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/// What holds for whatever commands a test draws.
+/// Properties that must hold for any command sequence that a subclass generates.
 abstract class StateProperties {
     @Provide
     abstract Arbitrary<List<MetadataCommand>> commands();
 
-    /// What there is before the first command.
+    /// Returns the state before the first command.
     MetadataState state() {
         return new MetadataState();
     }
 
-    /// What is decoded is what was encoded, to the last field.
+    /// Decoding an encoded command returns an equal command.
     @Property(tries = 150)
     void commandsSurviveTheirEncoding(@ForAll("commands") List<MetadataCommand> commands)
             throws IOException {
@@ -32,7 +32,8 @@ abstract class StateProperties {
         }
     }
 
-    /// Snapshot, restore and replay end in the same bytes as straight apply.
+    /// Restoring a snapshot and applying further commands gives the same bytes as applying all
+    /// commands directly.
     @Property(tries = 150)
     void aRestoredStateGoesOnLikeTheOneThatWasSaved(
             @ForAll("commands") List<MetadataCommand> before,

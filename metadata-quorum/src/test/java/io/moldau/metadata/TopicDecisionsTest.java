@@ -245,7 +245,8 @@ class TopicDecisionsTest {
         assertThat(image.partition("t", 0).leaderEpoch()).isZero();
     }
 
-    /// A leader asks so to be sure that nothing it had asked for before can still come true.
+    /// A leader proposes the current ISR to make sure that none of its earlier proposals can still
+    /// be applied.
     @Test
     void theSameIsrAgainSettlesWhatIsStillUnderWay() {
         var image = after(assigned("t", List.of(List.of(1, 2))), cluster(2));

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Six nodes in three racks, and commands that leave open where replicas go.
+/// Tests commands without an assignment on a cluster of six nodes in three racks.
 class TopicPlacementTest {
     private ClusterImage image = ClusterImage.empty();
 

@@ -53,7 +53,7 @@ class TransactionDecisionsTest {
         return state.apply(new EndTransaction(ID, producer, isCommit, true, ++nowMs));
     }
 
-    /// As clients of before KIP-890 do.
+    /// Ends the transaction as clients before KIP-890 do.
     private Outcome endInPlace(ProducerEpoch producer, boolean isCommit) {
         return state.apply(new EndTransaction(ID, producer, isCommit, false, ++nowMs));
     }
@@ -159,7 +159,7 @@ class TransactionDecisionsTest {
         assertThat(error(otherwise)).isEqualTo(Errors.PRODUCER_FENCED);
     }
 
-    /// Classic bug 16 (KIP-890, KAFKA-17754): a delayed EndTxn ended the transaction after its own.
+    /// Classic bug 16 (KIP-890, KAFKA-17754): a delayed EndTxn request ended the next transaction.
     @Test
     void aLateEndDoesNotTouchTheNextTransaction() {
         // given
@@ -176,7 +176,7 @@ class TransactionDecisionsTest {
         assertThat(transactions().includes(second, FIRST)).isTrue();
     }
 
-    /// Classic bug 16 (KAFKA-19367, KAFKA-20090): what comes after the last epoch.
+    /// Classic bug 16 (KAFKA-19367, KAFKA-20090): producer epoch exhaustion.
     @Test
     void afterTheLastEpochTheProducerGetsANewId() {
         // given
@@ -235,7 +235,8 @@ class TransactionDecisionsTest {
         assertThat(error(join(producer, FIRST))).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     }
 
-    /// At the level at which nodes of the previous release start transactions without a command.
+    /// Commits one transaction at the feature level at which nodes of the previous release start
+    /// transactions without a command.
     private ProducerEpoch afterOneTransactionIn(PartitionId... partitions) {
         state.apply(new RaiseFeatureLevel("", TransactionImage.EXPECTING_LEVEL));
         var producer = begun();
@@ -343,7 +344,7 @@ class TransactionDecisionsTest {
         assertThat(producer(aborted)).isEqualTo(producer.next());
     }
 
-    /// KIP-360: it lost an answer, and not its place.
+    /// KIP-360: a producer that retries after a lost response is not fenced.
     @Test
     void aProducerMayAskForItsNextEpochTwice() {
         // given

@@ -38,7 +38,7 @@ import net.jqwik.api.Tuple;
 import net.jqwik.api.Tuple.Tuple2;
 import org.apache.kafka.common.Uuid;
 
-/// Few producers in few epochs over few partitions, so that they meet.
+/// Uses few producers, epochs and partitions, so that the commands often interact.
 class TransactionsPropertyTest extends StateProperties {
     private static final List<String> IDS = List.of("x", "y");
 
@@ -51,8 +51,8 @@ class TransactionsPropertyTest extends StateProperties {
                 .map(TransactionsPropertyTest::mostlyInTheCurrentEpoch);
     }
 
-    /// Gives three of four offset commits and ends the producer's current epoch. Otherwise two
-    /// transactions would rarely have pending offsets at the same time.
+    /// Rewrites three in four offset commit and end commands to use the producer's current epoch.
+    /// Otherwise two transactions would rarely have pending offsets at the same time.
     private static List<MetadataCommand> mostlyInTheCurrentEpoch(List<MetadataCommand> drawn) {
         var state = initialState();
         var commands = new ArrayList<MetadataCommand>();
@@ -127,7 +127,7 @@ class TransactionsPropertyTest extends StateProperties {
             return new CommitInTransaction(id, producer, n != 1, block(n, offset), 10);
         }
 
-        /// For the first partition of a topic, or for both.
+        /// Returns offsets for the first partition of a topic, or for both.
         static OffsetBlock block(int n, long offset) {
             var rows =
                     IntStream.rangeClosed(0, n / 2)
@@ -165,8 +165,8 @@ class TransactionsPropertyTest extends StateProperties {
         return state;
     }
 
-    /// Each producer in each epoch is given out once; what it commits shows when it is committed,
-    /// unless a later command has written the same partition, and never otherwise.
+    /// Each producer ID and epoch is assigned only once. A transactional offset becomes visible
+    /// exactly when its transaction commits, unless a later command has written the same partition.
     @Property(tries = 500)
     void agreesWithADullModel(@ForAll("commands") List<MetadataCommand> commands) {
         var state = state();
@@ -251,14 +251,15 @@ class TransactionsPropertyTest extends StateProperties {
             writtenAt.put(partition, position);
         }
 
-        /// Who asks again gets what it got.
+        /// Checks that a new producer ID and epoch was never assigned before. A retry returns the
+        /// current one.
         private void gaveOut(
                 String id, ProducerEpoch asking, Outcome outcome, TransactionsImage before) {
             var given = ((Outcome.ProducerBegun) outcome).producer();
             var known = before.get(id);
             boolean isNew = known == null || !known.producer().equals(given);
             if (isNew) {
-                assertThat(givenOut.add(given)).as("%s to %s", given, asking).isTrue();
+                assertThat(givenOut.add(given)).as("%s assigned to %s", given, asking).isTrue();
             }
         }
     }

@@ -154,6 +154,6 @@ class UserDecisionsTest {
 
     @Test
     void keysAreNotPrinted() {
-        assertThat(ensure("root", "tell-nobody", true).toString()).doesNotContain("tell-nobody");
+        assertThat(ensure("root", "secret-key", true).toString()).doesNotContain("secret-key");
     }
 }

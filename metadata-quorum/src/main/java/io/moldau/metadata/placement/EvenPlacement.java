@@ -14,27 +14,32 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Places the replicas of new partitions as evenly as it can be, with what is there already.
+/// Places the replicas of new partitions as evenly as possible, taking existing replicas into
+/// account.
 ///
-/// A partition touches as many racks as it can. Within that every node gets as many replicas of the
-/// topic as any other, to within one, and so it is with leaders; where one is to have more, it is
-/// one that has less of other topics. First it is settled how many replicas each node takes.
-/// Partition by partition those then come to be that have most left to take, which always works out
-/// where anything does (Gale and Ryser).
+/// Each partition spans as many racks as possible. Subject to that, the nodes' replica counts for
+/// the topic differ by at most one, and so do their leader counts. Ties go to the node with fewer
+/// replicas of other topics.
+///
+/// The algorithm first determines how many replicas each node receives. It then assigns each
+/// partition to the nodes with the most replicas left to receive. This greedy choice finds a
+/// solution whenever one exists (Gale–Ryser theorem).
 public final class EvenPlacement {
-    /// What the nodes keep before the partitions are placed, by node id.
+    /// The existing load, by node ID.
     ///
-    /// @param ofTopic replicas of the same topic
-    /// @param ofAll replicas of every topic
-    /// @param ledOfTopic partitions of the same topic whose first replica it is
-    /// @param ledOfAll likewise of every topic
+    /// @param ofTopic the number of replicas of this topic
+    /// @param ofAll the number of replicas of all topics
+    /// @param ledOfTopic the number of this topic's partitions for which the node is the preferred
+    ///     leader
+    /// @param ledOfAll the same for all topics
     public record Load(
             Map<Integer, Integer> ofTopic,
             Map<Integer, Integer> ofAll,
             Map<Integer, Integer> ledOfTopic,
             Map<Integer, Integer> ledOfAll) {}
 
-    /// A few partitions may share their nodes so that no choice of leaders is even: then others do.
+    /// With few partitions, an assignment may allow no even distribution of leaders, so other seeds
+    /// are tried.
     private static final int TRIES = 50;
 
     private static final int FEW = 100;
@@ -79,7 +84,8 @@ public final class EvenPlacement {
         int luck;
     }
 
-    /// Where every partition touches every rack, one that is ahead of the others stays so for good.
+    /// Prefers the least loaded node, then the least loaded rack. If every partition spans all
+    /// racks, a rack's surplus can never be evened out later.
     private static final Comparator<Node> LEAST =
             Comparator.comparingInt((Node node) -> node.ofTopic)
                     .thenComparingInt(node -> node.rack.ofTopic)
@@ -108,8 +114,8 @@ public final class EvenPlacement {
         luck = new Random(seed);
     }
 
-    /// @param candidates never fewer than `replicationFactor`
-    /// @return replicas of each partition, the one to lead first
+    /// @param candidates at least `replicationFactor` nodes
+    /// @return the replicas of each partition, preferred leader first
     public static List<List<Integer>> place(
             List<Candidate> candidates,
             Load load,
@@ -151,7 +157,7 @@ public final class EvenPlacement {
         return led.getMax() - led.getMin();
     }
 
-    /// Settles how many replicas each node takes.
+    /// Determines how many replicas each node receives.
     private void share() {
         shuffle();
         boolean oneOfARack = racks.size() >= replicas;
@@ -179,7 +185,7 @@ public final class EvenPlacement {
                 least = node;
             }
         }
-        return Objects.requireNonNull(least, "no node has room");
+        return Objects.requireNonNull(least, "no node can take another replica");
     }
 
     private void shuffle() {
@@ -187,12 +193,13 @@ public final class EvenPlacement {
         racks.forEach(rack -> rack.luck = luck.nextInt());
     }
 
-    /// The replicas of the next partition: of each rack in turn that has most to take, the node
-    /// that has; and where there are fewer racks than replicas, then the nodes that have most.
+    /// Selects the replicas of the next partition. From the racks with the most replicas left to
+    /// receive, it takes the node with the most left in each. If there are fewer racks than
+    /// replicas, it adds the nodes with the most left overall.
     ///
-    /// @param later partitions that come after it
+    /// @param later the number of partitions that remain after this one
     private List<Node> next(int later) {
-        shuffle(); // Those that share one partition do not share the others.
+        shuffle(); // Avoid grouping the same nodes in every partition.
         var chosen = new ArrayList<Node>(replicas);
         var byNeed = new ArrayList<>(racks);
         byNeed.sort(
@@ -202,7 +209,8 @@ public final class EvenPlacement {
             chosen.add(neediest(rack, chosen));
         }
         while (chosen.size() < replicas) {
-            // A rack keeps what it needs to be part of every later partition.
+            // Reserve enough of each rack's replicas for it to be part of every remaining
+            // partition.
             var spare = new ArrayList<>(chosen);
             nodes.stream()
                     .filter(node -> {
@@ -226,8 +234,8 @@ public final class EvenPlacement {
                 .orElseThrow();
     }
 
-    /// Chooses who leads, and who comes next: another one each time, so that what a lost node led
-    /// does not all fall to one.
+    /// Selects the preferred leader and the second replica of each partition. The second replica
+    /// varies, so that the leaderships of a failed node are spread over several nodes.
     private List<List<Integer>> led(List<List<Node>> chosen) {
         var leaders = new ArrayList<Node>(chosen.size());
         for (var nodesOfOne : chosen) {
@@ -259,9 +267,10 @@ public final class EvenPlacement {
         return assignment;
     }
 
-    /// Lets a node that leads at least two more than another pass one on, over others if need be.
+    /// Moves one leadership from a node to a node that has at least two fewer, through intermediate
+    /// nodes if necessary.
     ///
-    /// @return false if there is none
+    /// @return false if no such move exists
     private boolean passOn(List<List<Node>> chosen, List<Node> leaders) {
         var byLed = new ArrayList<>(nodes);
         byLed.sort(Comparator.comparingInt((Node node) -> -node.led));
@@ -278,7 +287,7 @@ public final class EvenPlacement {
     }
 
     private static boolean passOn(Node from, List<List<Node>> chosen, List<Node> leaders) {
-        var cameBy = new HashMap<Node, Integer>(); // The partition that would come to the node.
+        var cameBy = new HashMap<Node, Integer>(); // The partition that would move to the node.
         Set<Node> seen = new HashSet<>(Set.of(from));
         var reached = new ArrayList<>(List.of(from));
         for (int at = 0; at < reached.size(); at++) {

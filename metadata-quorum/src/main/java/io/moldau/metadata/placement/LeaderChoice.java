@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
-/// Chooses who leads a partition.
+/// Selects the leader of a partition.
 public final class LeaderChoice {
     private LeaderChoice() {}
 
-    /// The first replica, in order of preference, that is in sync and alive; only such a one holds
-    /// all that was acknowledged.
+    /// Returns the first replica, in order of preference, that is alive and in the ISR. Only ISR
+    /// members are known to have all acknowledged records.
     public static OptionalInt leader(
             List<Integer> replicas, List<Integer> isr, IntPredicate alive) {
         for (int replica : replicas) {

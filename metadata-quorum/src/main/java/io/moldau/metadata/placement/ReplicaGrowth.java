@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Gives partitions that exist more replicas. Those that they have stay, so that nothing is copied
-/// but to the new ones; who is preferred as leader is dealt out anew.
+/// Increases the replication factor of existing partitions. Existing replicas are kept, so data is
+/// copied only to the new ones. The preferred leaders are redistributed.
 public final class ReplicaGrowth {
     private final List<Candidate> candidates;
     private final Map<Integer, @Nullable String> racks = new HashMap<>();
@@ -23,9 +23,10 @@ public final class ReplicaGrowth {
         candidates.forEach(candidate -> racks.put(candidate.id(), candidate.rack()));
     }
 
-    /// @param present replicas by partition
-    /// @param candidates nodes that may take replicas; no fewer than `replicationFactor`
-    /// @return replicas by partition, each `replicationFactor` of them or as many as it had
+    /// @param present the current replicas of each partition
+    /// @param candidates the nodes that may receive replicas; at least `replicationFactor`
+    /// @return the replicas of each partition: `replicationFactor` of them, or the current ones if
+    ///     there are already more
     public static List<List<Integer>> grown(
             List<List<Integer>> present, List<Candidate> candidates, int replicationFactor) {
         var growth = new ReplicaGrowth(candidates);
@@ -63,7 +64,7 @@ public final class ReplicaGrowth {
         return used.contains(Objects.requireNonNullElse(rack, ""));
     }
 
-    /// Whoever is preferred least often so far comes first.
+    /// Moves the replica that has been the preferred leader least often to the front.
     private List<Integer> ledInTurn(List<Integer> replicas) {
         int first =
                 replicas.stream()

@@ -9,21 +9,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Places the replicas of new partitions where a command does not say: nodes of the first release
-/// send such, and so does [EvenPlacement]'s caller where too few nodes are alive. It can never
-/// change, since all nodes must come to the same.
+/// Places the replicas of new partitions for a command without an assignment. Nodes of the first
+/// release submit such commands, and so does the caller of [EvenPlacement] if too few nodes are
+/// alive. The algorithm must never change, because all nodes must compute the same result.
 ///
-/// Nodes are put into a ring that changes racks as often as it can. Partition p is led by the p-th
-/// node of the ring; its other replicas are the next ones, first those in racks that it does not
-/// use yet. Each time around the ring they start one node further on, so that the partitions of a
-/// lost leader do not all fall to one neighbour.
+/// The nodes are arranged in a ring that alternates racks as often as possible. The p-th node of
+/// the ring leads partition p. The following nodes are its other replicas, with preference for
+/// racks that it does not use yet. On each pass around the ring, the followers start one node
+/// further on, so that the partitions of a failed leader do not all move to one neighbour.
 ///
-/// So leaders are spread evenly to within one; a partition touches as many racks as it can; and the
-/// same seed gives the same placement on every node.
+/// As a result, leader counts differ by at most one, each partition spans as many racks as
+/// possible, and the same seed gives the same placement on every node.
 public final class ReplicaPlacement {
-    /// A node that may take replicas.
+    /// A node that may receive replicas.
     ///
-    /// @param rack `null` when it was given none; such nodes count as one rack
+    /// @param rack the node's rack, or `null`; all nodes without a rack count as one rack
     public record Candidate(int id, @Nullable String rack) {}
 
     private final List<Candidate> ring;
@@ -32,9 +32,10 @@ public final class ReplicaPlacement {
         this.ring = ring;
     }
 
-    /// @param candidates in any order; never fewer than `replicationFactor`
-    /// @param firstPartition number of the first partition to place: those before keep their place
-    /// @return replicas of each partition, the one to lead first
+    /// @param candidates at least `replicationFactor` nodes, in any order
+    /// @param firstPartition the index of the first partition to place; earlier partitions are not
+    ///     affected
+    /// @return the replicas of each partition, preferred leader first
     public static List<List<Integer>> place(
             List<Candidate> candidates,
             int firstPartition,
@@ -45,7 +46,7 @@ public final class ReplicaPlacement {
             throw new IllegalArgumentException(
                     replicationFactor + " replicas on " + candidates.size() + " nodes");
         }
-        var luck = new Random(seed); // Its algorithm is part of its contract: equal on every JVM.
+        var luck = new Random(seed); // The algorithm is specified, so it is the same on every JVM.
         var placement = new ReplicaPlacement(ringOf(candidates, luck));
         int start = luck.nextInt(candidates.size());
 
@@ -56,7 +57,7 @@ public final class ReplicaPlacement {
         return assignment;
     }
 
-    /// Takes a node of each rack in turn until none is left.
+    /// Builds the ring by taking one node from each rack in turn.
     private static List<Candidate> ringOf(List<Candidate> candidates, Random luck) {
         var byId = new TreeMap<Integer, Candidate>();
         candidates.forEach(candidate -> byId.put(candidate.id(), candidate));
@@ -95,7 +96,8 @@ public final class ReplicaPlacement {
         return List.copyOf(chosen);
     }
 
-    /// Goes once around the ring, leaving out racks that are used already; `null` to use any.
+    /// Adds replicas in one pass around the ring, skipping the racks in `racks`. If that is `null`,
+    /// any rack may be used.
     private void take(
             int first, int shift, int wanted, List<Integer> chosen, @Nullable Set<String> racks) {
         int others = ring.size() - 1;

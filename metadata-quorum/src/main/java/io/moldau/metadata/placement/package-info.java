@@ -1,7 +1,7 @@
-/// Where replicas go and who leads: pure functions.
+/// Rack-aware replica placement and leader selection.
 ///
-/// What lives here: rack-aware placement of new partitions and the choice of their leaders. What it
-/// may touch: nothing but its arguments. Who calls it: `metadata`, when it decides a command.
+/// The classes are pure functions of their arguments. They must not depend on the `decision`
+/// package, which calls them.
 @NullMarked
 package io.moldau.metadata.placement;
 

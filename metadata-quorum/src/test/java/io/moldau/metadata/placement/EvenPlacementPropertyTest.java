@@ -27,7 +27,8 @@ class EvenPlacementPropertyTest {
         load.ledOfAll().clear();
     }
 
-    /// Kafka 4.3.1 gives each node nine here; the ring that was there before gave 7 to 11.
+    /// Kafka 4.3.1 assigns nine replicas to each node in this case; [ReplicaPlacement] assigns 7 to
+    /// 11.
     @Example
     void eighteenPartitionsOfThreeOnSixNodesInThreeRacksAreNineANode() {
         var placed = place(nodes(6, 3), 18, 3, 7);
@@ -37,15 +38,16 @@ class EvenPlacementPropertyTest {
         assertSpread(placed, 6, 3, 3);
     }
 
-    /// The three that get two replicas of the first partitions must not all be in one rack.
+    /// The three nodes that receive two replicas of the first partitions must not all be in one
+    /// rack.
     @Example
     void anotherPartitionIsEvenTooWhereEachTouchesBothRacks() {
         noNodeHasTwoMoreThanAnother(2, 3, 3, 3, 1, 178);
     }
 
-    /// Racks of equal size, or none, never stand in the way: the fullest node has at most one
-    /// replica more than the emptiest, and leads at most one partition more. When partitions are
-    /// added, those that lead too few may have their share of replicas already.
+    /// With racks of equal size, or without racks, the nodes' replica counts and leader counts
+    /// differ by at most one. After partitions are added, leader counts may differ by two, because
+    /// a node with too few leaderships may already have its share of replicas.
     @Property(tries = 200)
     void noNodeHasTwoMoreThanAnother(
             @ForAll @IntRange(min = 1, max = 4) int racks,
@@ -69,7 +71,7 @@ class EvenPlacementPropertyTest {
         }
     }
 
-    /// Many small topics fill the nodes as evenly as one large one does.
+    /// Many small topics are distributed as evenly as one large topic.
     @Property(tries = 100)
     void topicsTogetherAreEvenToo(
             @ForAll @IntRange(min = 1, max = 3) int racks,
@@ -87,7 +89,7 @@ class EvenPlacementPropertyTest {
         assertEven(load.ledOfAll(), count);
     }
 
-    /// Uneven racks cost evenness, never a rack.
+    /// With racks of unequal size, rack diversity takes precedence over even distribution.
     @Property(tries = 200)
     void everyPartitionTouchesAsManyRacksAsItCan(
             @ForAll @IntRange(min = 1, max = 12) int count,
@@ -110,7 +112,7 @@ class EvenPlacementPropertyTest {
         return nodes;
     }
 
-    /// Places them and counts them in.
+    /// Places the partitions and adds them to the load.
     private List<List<Integer>> place(
             List<Candidate> nodes, int partitions, int replicas, long seed) {
         var placed = EvenPlacement.place(nodes, load, partitions, replicas, seed);

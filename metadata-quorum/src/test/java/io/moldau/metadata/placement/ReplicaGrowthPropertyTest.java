@@ -21,8 +21,8 @@ class ReplicaGrowthPropertyTest {
         return nodes;
     }
 
-    /// Grown from one node to more, everyone keeps what they had, and no node gets much more than
-    /// another.
+    /// When a cluster grows from one node, every partition keeps its replica, and no node becomes
+    /// the preferred leader of much more than a third of the partitions.
     @Property(tries = 200)
     void keepsWhatIsThereAndSpreadsTheRest(
             @ForAll @IntRange(min = 3, max = 8) int nodeCount,

@@ -23,7 +23,7 @@ class ReplicaPlacementPropertyTest {
         return nodes;
     }
 
-    /// Every partition gets as many different nodes as asked, in as many racks as can be.
+    /// Every partition gets the requested number of distinct nodes, in as many racks as possible.
     @Property(tries = 200)
     void spreadsEachPartitionOverNodesAndRacks(
             @ForAll @IntRange(min = 1, max = 12) int nodeCount,
@@ -45,7 +45,7 @@ class ReplicaPlacementPropertyTest {
         }
     }
 
-    /// No node leads two partitions more than another.
+    /// The nodes' leader counts differ by at most one.
     @Property(tries = 200)
     void spreadsLeadersEvenly(
             @ForAll @IntRange(min = 1, max = 12) int nodeCount,
@@ -61,7 +61,7 @@ class ReplicaPlacementPropertyTest {
                 .isLessThanOrEqualTo(1);
     }
 
-    /// In whatever order the nodes are named, the same seed gives the same placement.
+    /// The same seed gives the same placement, regardless of the order of the candidates.
     @Property(tries = 100)
     void dependsOnTheSeedAlone(
             @ForAll @IntRange(min = 1, max = 9) int nodeCount, @ForAll long seed) {
