@@ -17,12 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares a closed segment's index of aborted transactions with its records, while these are read
-/// through. No checksum covers the index, and readers of committed records believe it.
+/// Verifies the transaction index of a closed segment against the segment's records during a scrub.
+/// No checksum covers the index, and `read_committed` consumers rely on it.
 ///
-/// What it must say follows from the segment's markers, and from the transactions that were open
-/// where the segment begins, which a snapshot of the producers has. Belongs to one thread at a
-/// time.
+/// The expected entries are derived from the segment's markers and from the transactions that were
+/// open at its base offset, which are in the producer snapshot. Used by one thread at a time.
 final class AbortedCheck implements BatchVisitor {
     private static final Logger LOGGER = LoggerFactory.getLogger(AbortedCheck.class);
 
@@ -36,10 +35,10 @@ final class AbortedCheck implements BatchVisitor {
     private @Nullable ProducerStates known;
     private boolean wrong;
 
-    /// @param endOffset behind the segment
-    /// @param snapshot of the producers where the segment begins; null when there is none
-    /// @param mayHaveGaps whether some of the records may be gone on purpose: then no more can be
-    ///   said of the index than whether it is one
+    /// @param endOffset the exclusive end offset of the segment
+    /// @param snapshot the producer snapshot at the segment's base offset; null if there is none
+    /// @param mayHaveGaps whether compaction may have removed records; if so, only the format and
+    ///     order of the index can be verified
     AbortedCheck(
             Disk disk,
             Segment segment,
@@ -85,7 +84,7 @@ final class AbortedCheck implements BatchVisitor {
         return states;
     }
 
-    /// All of the segment was read: now the index.
+    /// Compares the index with the expected entries. Call after the whole segment has been read.
     void compare() {
         var found = read();
         wrong =
@@ -97,8 +96,8 @@ final class AbortedCheck implements BatchVisitor {
     private Optional<List<AbortedTransaction>> read() {
         try {
             return TransactionIndex.decode(AtomicFile.read(disk, file));
-        } catch (UncheckedIOException e) { // A sector that cannot be read is as good as lost.
-            LOGGER.atWarn().addKeyValue("file", file).setCause(e).log("index cannot be read");
+        } catch (UncheckedIOException e) { // Treat an unreadable sector as lost.
+            LOGGER.atWarn().addKeyValue("file", file).setCause(e).log("failed to read transaction index");
             return Optional.empty();
         }
     }
@@ -117,20 +116,20 @@ final class AbortedCheck implements BatchVisitor {
         return true;
     }
 
-    /// Writes a wrong index anew, if the records tell what it should say. Returns the damage if
-    /// they do not. Called by the log's owner.
+    /// Rebuilds a corrupt index if its entries could be derived from the records. Otherwise returns
+    /// the corruption. Must run on the partition's shard thread.
     @Nullable LogDamage mend(Segment segment) {
         if (!wrong) {
             return null;
         }
         if (mayHaveGaps) {
             return new LogDamage(
-                    file, 0, baseOffset, endOffset, "no index of aborted transactions");
+                    file, 0, baseOffset, endOffset, "corrupt transaction index");
         }
         LOGGER.atError()
                 .addKeyValue("file", file)
                 .addKeyValue("transactions", expected.size())
-                .log("index of aborted transactions was damaged, it is written anew");
+                .log("rebuilding corrupt transaction index");
         if (expected.isEmpty()) {
             disk.delete(file);
             disk.syncDirectory(file.getParent());

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The transaction indexes of a log's segments, one behind the other.
+/// Operations that span the transaction indexes of all segments of a log.
 final class AbortedIndexes {
     private AbortedIndexes() {}
 
-    /// The aborted transactions that a reader of the records from `from` on and below `below` must
-    /// know of. Those that begin before `from` are among them.
+    /// Returns the aborted transactions that overlap the offsets from `from` (inclusive) to `below`
+    /// (exclusive), including those that start before `from`.
     static List<AbortedTransaction> find(LogSegments segments, long from, long below) {
         var found = new ArrayList<AbortedTransaction>();
         for (int i = Math.max(0, segments.floor(from)); i < segments.count(); i++) {
@@ -24,12 +24,12 @@ final class AbortedIndexes {
         return found;
     }
 
-    /// Writes what the indexes of the segments from the one at `first` on say of markers at or
-    /// behind `trusted`, from the records: a crash may have taken it, or left what is no longer so.
-    /// What they say of earlier ones was flushed, and is not touched.
+    /// Rebuilds the index entries for markers at or after `trusted` from the records, starting with
+    /// the segment at index `first`. A crash may have lost these entries or left stale ones.
+    /// Entries for earlier markers were flushed and are not changed.
     ///
-    /// @return the first records that cannot be read, and told nothing of their transactions; null
-    ///   when there are none
+    /// @return the first unreadable records, whose transactions are therefore unknown; null if
+    ///     there are none
     static @Nullable LogDamage rebuild(
             LogSegments segments, int first, long trusted, ProducerStore producers, long nowMs) {
         for (int i = first; i < segments.count(); i++) {
@@ -56,7 +56,7 @@ final class AbortedIndexes {
                 illegible = illegible == null ? damaged.damage() : illegible;
             }
         }
-        // At once: a clean stop with nothing to flush would not know of it.
+        // Flush now: a clean shutdown without unflushed records would skip these files.
         for (int i = first; i < segments.count(); i++) {
             segments.get(i).files().toFlush().forEach(PooledFile::force);
         }

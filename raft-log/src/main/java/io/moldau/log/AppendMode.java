@@ -1,12 +1,12 @@
 package io.moldau.log;
 
-/// Whose records an append carries, and hence how much of them is believed.
+/// The origin of the records in an append, which determines how they are validated.
 public enum AppendMode {
-    /// Exactly one batch from a client: everything is checked, offsets are given here.
+    /// Exactly one batch from a client. The log validates it fully and assigns its offsets.
     CLIENT,
-    /// The same from a producer whose transaction has been verified to include this partition.
+    /// Like [#CLIENT], for a producer whose transaction is verified to include this partition.
     TRANSACTION,
-    /// Batches as the leader has them: offsets and epochs are in them, sizes and checksums are
-    /// checked.
+    /// Batches replicated from the leader, with offsets and leader epochs already assigned. The log
+    /// validates their sizes and checksums.
     REPLICA
 }

@@ -3,22 +3,23 @@ package io.moldau.log;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What became of an append. A client's mistake is a value, not an exception.
+/// The result of an append. A client error is returned as a value, not thrown.
 public sealed interface AppendResult {
-    /// The records are readable by the log's owner, and not yet durable.
+    /// The records were written. They are readable but not yet durable.
     ///
-    /// @param logAppendTimeMs the stamp that the records got, or -1 if they keep the producer's
-    /// @param sizeBytes what was written, after recompression if there was any
+    /// @param logAppendTimeMs the timestamp assigned to the records, or -1 if they keep the
+    ///     producer's timestamps
+    /// @param sizeBytes the number of bytes written, after any recompression
     record Appended(long baseOffset, long lastOffset, long logAppendTimeMs, int sizeBytes)
             implements AppendResult {}
 
-    /// The producer sent again what the log already has. Answered as the first time.
+    /// The batch is a retry of one that is already in the log. Holds the original offsets.
     record Duplicate(long baseOffset, long lastOffset, long logAppendTimeMs)
             implements AppendResult {}
 
-    /// Nothing was written.
+    /// The append was rejected and nothing was written.
     ///
-    /// @param records which records are to blame; empty when it is the batch as a whole
+    /// @param records the invalid records; empty if the batch as a whole is invalid
     record Refused(Errors error, String message, List<RecordRefusal> records)
             implements AppendResult {
         static Refused of(Errors error, String message) {
@@ -26,6 +27,6 @@ public sealed interface AppendResult {
         }
     }
 
-    /// One record that may not enter, by its place in the batch.
+    /// An invalid record, identified by its index in the batch.
     record RecordRefusal(int index, String message) {}
 }

@@ -7,16 +7,16 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/// Small files that are read and written as a whole, and are never seen half-written.
+/// Reads and atomically replaces small files.
 final class AtomicFile {
     private static final int SIZE_MAX = 1 << 30;
 
     private AtomicFile() {}
 
-    /// Puts `content` in the place of what the file held.
+    /// Replaces the content of the file with `content`.
     ///
-    /// @param durable whether to wait for the disk; otherwise the machine's crash may leave the old
-    ///   content, the new, or an empty file, all of which the reader must be prepared for
+    /// @param durable whether to fsync. If false, a machine crash may leave the old content, the
+    ///     new content or an empty file, and the reader must handle all three.
     static void replace(Disk disk, Path file, ByteBuffer content, boolean durable) {
         var fresh = file.resolveSibling(file.getFileName() + ".tmp");
         disk.delete(fresh);
@@ -37,7 +37,7 @@ final class AtomicFile {
         }
     }
 
-    /// Makes what the file holds durable, though not its name.
+    /// Fsyncs the content of the file, but not its directory entry.
     static void force(Disk disk, Path file) {
         try (FileChannel channel = disk.open(file)) {
             channel.force(true);
@@ -46,7 +46,7 @@ final class AtomicFile {
         }
     }
 
-    /// All of the file; empty when it is missing.
+    /// Returns the content of the file, or an empty buffer if the file does not exist.
     static ByteBuffer read(Disk disk, Path file) {
         if (!disk.exists(file)) {
             return ByteBuffer.allocate(0);
@@ -54,7 +54,7 @@ final class AtomicFile {
         try (FileChannel channel = disk.open(file)) {
             var content = ByteBuffer.allocate((int) Math.min(channel.size(), SIZE_MAX));
             while (content.hasRemaining() && channel.read(content, content.position()) >= 0) {
-                // On until it is full or the file ends.
+                // Read until the buffer is full or the file ends.
             }
             return content.flip();
         } catch (IOException e) {

@@ -8,12 +8,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a log has decided and leaves to a thread that may wait for the disk, so that its own goes
-/// on with the next request: old segments get their last names, snapshots are written. Done in the
-/// order in which it was decided.
+/// A queue of file operations that a log defers to a background thread, so that the shard thread
+/// does not block on the disk. Examples are renaming deleted segments and writing producer
+/// snapshots. The operations run in submission order.
 ///
-/// A crash may take back whatever is still here: the log then finds more than it needs, and decides
-/// again.
+/// A crash may lose pending operations. The log then finds more files than it needs and schedules
+/// the operations again.
 final class Backlog {
     private static final Logger LOGGER = LoggerFactory.getLogger(Backlog.class);
 
@@ -22,7 +22,7 @@ final class Backlog {
     private final ReentrantLock working = new ReentrantLock();
     private volatile boolean abandoned;
 
-    /// @param aside runs what may wait for the disk
+    /// @param aside runs tasks that may block on the disk
     Backlog(Executor aside) {
         this.aside = aside;
     }
@@ -32,18 +32,19 @@ final class Backlog {
         proceed();
     }
 
-    /// Has what is left to do be done aside, also what the disk has refused before.
+    /// Schedules the pending operations on the background executor, including one that failed
+    /// earlier.
     void proceed() {
         if (!tasks.isEmpty()) {
             aside.execute(
-                    () -> Tasks.runSafely(this::finish, LOGGER, "old files not put in order"));
+                    () -> Tasks.runSafely(this::finish, LOGGER, "deferred file operation failed"));
         }
     }
 
-    /// Does here and now what is left to do, for those who need the files as the log believes them
-    /// to be.
+    /// Runs the pending operations on the calling thread, so that the files match the log's
+    /// in-memory state.
     ///
-    /// @throws UncheckedIOException the disk refused
+    /// @throws UncheckedIOException if an operation fails
     void finish() {
         working.lock();
         try {
@@ -52,7 +53,7 @@ final class Backlog {
                 tasks.remove();
             }
         } catch (UncheckedIOException refused) {
-            if (!abandoned) { // Otherwise the folder has another name by now.
+            if (!abandoned) { // An abandoned log's directory may have been renamed.
                 throw refused;
             }
         } finally {
@@ -64,17 +65,18 @@ final class Backlog {
         return tasks.isEmpty();
     }
 
-    /// The log is let go of, and nothing more is done. Does not wait for what is under way.
+    /// Discards the pending operations because the log was released. Does not wait for a running
+    /// operation.
     void abandon() {
         abandoned = true;
     }
 
-    /// Whether something is still under way.
+    /// Returns true if an operation is running.
     boolean isWorking() {
         return working.isLocked();
     }
 
-    /// Waits for what was under way when the log was let go of.
+    /// Waits for the operation that was running when the log was released.
     void awaitEnd() {
         abandon();
         finish();

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Whether batches that were read are those that should be there, by what no checksum covers: their
-/// offsets and leader epochs. Looks at headers alone.
+/// Validates the offsets and leader epochs of consecutive batches read from a log. The CRC does not
+/// cover these fields. Only batch headers are read.
 final class BatchSequence {
     private final long to;
     private final boolean gapless;
@@ -17,10 +17,10 @@ final class BatchSequence {
     private boolean isCertain;
     private boolean isFirst = true;
 
-    /// @param from an offset that the first of them holds, or lies before it
-    /// @param to behind all of them
-    /// @param gapless whether no offset is missing on purpose
-    /// @param epochs from offset to leader epoch, -1 where it is not known
+    /// @param from an offset in or before the first batch
+    /// @param to the exclusive end offset of the batches
+    /// @param gapless true if compaction has not removed any offsets
+    /// @param epochs maps an offset to its leader epoch, or to -1 if that is unknown
     BatchSequence(long from, long to, boolean gapless, LongToIntFunction epochs) {
         this.next = from;
         this.to = to;
@@ -30,7 +30,8 @@ final class BatchSequence {
         this.isOneEpoch = epoch == epochs.applyAsInt(to - 1);
     }
 
-    /// What is wrong with the next one, whose header begins at index `at`; null when nothing is.
+    /// Validates the next batch, whose header starts at index `at`. Returns the error, or null if
+    /// the batch is valid.
     @Nullable String flawOf(ByteBuffer header, int at) {
         long first = BatchLayout.baseOffset(header, at);
         long last = BatchLayout.lastOffset(header, at);
@@ -39,12 +40,12 @@ final class BatchSequence {
                         && (isFirst || first >= next)
                         && (!gapless || first <= next);
         if (!follows || last >= to) {
-            return "offsets %s to %s where %s to %s are".formatted(first, last, next, to - 1);
+            return "batch has offsets %s to %s, expected offsets within %s to %s".formatted(first, last, next, to - 1);
         }
         int known = isOneEpoch ? epoch : epochs.applyAsInt(first);
         int written = BatchLayout.leaderEpoch(header, at);
         if (written != known && written != -1 && known >= 0) {
-            return "leader epoch %s where it was %s".formatted(written, known);
+            return "batch has leader epoch %s, expected %s".formatted(written, known);
         }
         isCertain = !isFirst && first == next;
         isFirst = false;
@@ -52,20 +53,21 @@ final class BatchSequence {
         return null;
     }
 
-    /// Behind the last good one.
+    /// Returns the offset after the last valid batch.
     long nextOffset() {
         return next;
     }
 
-    /// What is wrong if no more of them follow; null when nothing is.
+    /// Returns the error if more batches were expected, or null if the batches may end here.
     @Nullable String flawOfEnd() {
         return gapless && next != to
                 ? "the records from %s to %s are missing".formatted(next, to - 1)
                 : null;
     }
 
-    /// Whether the last one begins right where the one before it ends, which says that both are
-    /// what they were. Of the first, and behind a gap, only the next one can tell.
+    /// Returns true if the last batch starts exactly where its predecessor ends, which confirms the
+    /// offsets of both. The first batch, and a batch after a gap, can only be confirmed by the next
+    /// one.
     boolean isCertain() {
         return isCertain;
     }

@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Kafka's text format for checkpoints: a version, the number of entries, one entry a line.
+/// Kafka's text format for checkpoint files: a version, the number of entries, and one entry per
+/// line.
 ///
 /// ```
 /// 0
@@ -29,10 +30,10 @@ final class CheckpointFile {
         AtomicFile.replace(disk, file, bytes, durable);
     }
 
-    /// The entries; empty when the file is missing or damaged.
+    /// Returns the entries, or empty if the file is missing or corrupt.
     static Optional<List<String>> read(Disk disk, Path file) {
         var text = StandardCharsets.UTF_8.decode(AtomicFile.read(disk, file)).toString();
-        if (!text.endsWith("\n")) { // Torn: the last number would read as a smaller one.
+        if (!text.endsWith("\n")) { // Torn write: the last number may have lost digits.
             return Optional.empty();
         }
         var lines = text.lines().filter(line -> !line.isBlank()).toList();

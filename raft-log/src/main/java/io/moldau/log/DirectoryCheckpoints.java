@@ -12,8 +12,8 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// What one log directory writes down of its logs' offsets, in Kafka's files. Any thread reads what
-/// was found; writing is for one at a time.
+/// The offset checkpoint files of one log directory, in Kafka's format. Any thread may read the
+/// loaded offsets; only one thread at a time may write the files.
 final class DirectoryCheckpoints {
     private final One recoveryPoints;
     private final One logStarts;
@@ -45,13 +45,13 @@ final class DirectoryCheckpoints {
         lacked = new One(disk, root.resolve(OffsetCheckpoint.LACKED), PartitionLog::lackedUpTo);
     }
 
-    /// One file: what it said, and says.
+    /// One checkpoint file, with the offsets loaded from it and those last written to it.
     private static final class One {
         private final Disk disk;
         private final Path file;
         private final ToLongFunction<PartitionLog> offsetOf;
 
-        /// Of logs that are not open. What it says of those that are, is outdated.
+        /// The offsets of logs that are not open. Entries for open logs are stale.
         private final Map<TopicPartition, Long> found;
 
         private @Nullable Map<TopicPartition, Long> written;
@@ -82,7 +82,7 @@ final class DirectoryCheckpoints {
             return offsets;
         }
 
-        /// The same without logs of which there is nothing to tell.
+        /// Like [#now], but omits logs whose offset is 0.
         Map<TopicPartition, Long> aboveZero(Collection<PartitionLog> open) {
             var offsets = now(open);
             offsets.values().removeIf(offset -> offset == 0);
@@ -97,7 +97,7 @@ final class DirectoryCheckpoints {
         }
     }
 
-    /// Below it everything was flushed; empty when nothing is known.
+    /// Returns the offset below which all records were flushed, or empty if it is unknown.
     OptionalLong recoveryPoint(TopicPartition partition) {
         return recoveryPoints.of(partition);
     }
@@ -110,18 +110,19 @@ final class DirectoryCheckpoints {
         return highWatermarks.of(partition).orElse(0);
     }
 
-    /// Empty, or 0, when nothing of it was compacted.
+    /// Returns the offset up to which the log is compacted; empty or 0 if it was never compacted.
     OptionalLong cleanedUpTo(TopicPartition partition) {
         return cleaned.of(partition);
     }
 
-    /// Below it records were missing that had been flushed, and the cluster did not know; 0 when
-    /// none were.
+    /// Returns the end offset of flushed records whose loss has not been reported to the cluster,
+    /// or 0 if there are none.
     long lackedUpTo(TopicPartition partition) {
         return lacked.of(partition).orElse(0);
     }
 
-    /// Flushed records are gone. Returns whether that has to be written down.
+    /// Lowers the stored recovery point if the log has lost flushed records. Returns true if the
+    /// checkpoint must be rewritten.
     boolean lowerRecoveryPoint(PartitionLog log) {
         boolean lower = log.recoveryPoint() < recoveryPoint(log.partition()).orElse(0);
         if (lower) {
@@ -130,7 +131,7 @@ final class DirectoryCheckpoints {
         return lower;
     }
 
-    /// The log is let go of, and will be opened again.
+    /// Retains the offsets of a log that is being released and will be reopened.
     void keep(PartitionLog log) {
         recoveryPoints.keep(log);
         logStarts.keep(log);
@@ -139,7 +140,8 @@ final class DirectoryCheckpoints {
         lacked.keep(log);
     }
 
-    /// The partition's log is gone. Returns whether something was known of it.
+    /// Removes the offsets of a deleted log. Returns true if a recovery point, log start offset or
+    /// high watermark was stored for it.
     boolean forget(TopicPartition partition) {
         boolean known = recoveryPoints.forget(partition);
         known |= logStarts.forget(partition);
@@ -149,11 +151,12 @@ final class DirectoryCheckpoints {
         return known;
     }
 
-    /// Writes what a recovery needs, and what it could do without.
+    /// Writes all checkpoint files.
     ///
-    /// @param durable whether also what may lag must reach the disk, since logs are gone
+    /// @param durable whether to fsync the high watermarks as well, which is required after logs
+    ///     were deleted
     void write(Collection<PartitionLog> open, boolean durable) {
-        writeIfAny(lacked, open); // First: lowered recovery points do not tell of it any more.
+        writeIfAny(lacked, open); // First: lowered recovery points hide the loss.
         recoveryPoints.write(recoveryPoints.now(open), true);
         writeLogStarts(open);
         if (durable) {
@@ -178,7 +181,7 @@ final class DirectoryCheckpoints {
         writeIfAny(cleaned, open);
     }
 
-    /// A file that most directories do without.
+    /// Writes a checkpoint file only if it has or had entries. Most directories never need it.
     private static void writeIfAny(One checkpoint, Collection<PartitionLog> open) {
         var offsets = checkpoint.aboveZero(open);
         if (checkpoint.written != null || !checkpoint.found.isEmpty() || !offsets.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.moldau.log;
 
-/// Another process holds the lock of a log directory. The message is meant for the operator.
+/// Thrown if another process holds the lock of a log directory. The message is shown to the
+/// operator.
 public final class DirectoryInUseException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

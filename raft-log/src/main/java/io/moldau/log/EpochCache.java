@@ -10,16 +10,17 @@ import java.util.function.LongSupplier;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Which leader epoch began at which offset. Kept in `leader-epoch-checkpoint`, beside the records.
+/// Maps each leader epoch to its start offset. Stored in `leader-epoch-checkpoint` in the partition
+/// directory.
 ///
 /// ```
 /// 0
 /// 2
-/// 0 0        epoch 0 began at offset 0
-/// 3 418      epoch 3 began at offset 418
+/// 0 0        epoch 0 starts at offset 0
+/// 3 418      epoch 3 starts at offset 418
 /// ```
 ///
-/// Source: KIP-101 and KIP-279.
+/// See KIP-101 and KIP-279.
 final class EpochCache {
     static final String FILE = "leader-epoch-checkpoint";
 
@@ -33,15 +34,15 @@ final class EpochCache {
     private boolean dirty;
     private boolean unsynced;
 
-    /// Whether the file may know of an epoch whose records are gone.
+    /// True if the file may contain an epoch whose records were truncated.
     private boolean overstates;
 
     private LongSupplier logEnd = () -> Long.MAX_VALUE;
 
-    /// From where on what was read from the records may be wrong.
+    /// The offset from which epochs rebuilt from the records may be wrong.
     private long doubtfulFrom = EpochReader.NOWHERE;
 
-    /// @param clean whether the file that was found is durable
+    /// @param clean whether the existing file is known to be durable
     EpochCache(Disk disk, Path folder, Backlog backlog, boolean clean) {
         this.backlog = backlog;
         this.unsynced = !clean && disk.exists(folder.resolve(FILE));
@@ -49,27 +50,29 @@ final class EpochCache {
         this.folder = folder;
     }
 
-    /// The latest epoch in the file; -1 if it is empty, missing or corrupt.
+    /// Returns the latest epoch in the file, or -1 if it is empty, missing or corrupt.
     static int latestIn(Disk disk, Path folder) {
         return new EpochCache(disk, folder, new Backlog(Runnable::run), true).latest();
     }
 
-    /// What stands behind the log's end is no record, whatever its offset says.
+    /// Sets the source of the log end offset. A rebuild ignores batches that claim offsets beyond
+    /// it.
     void endAt(LongSupplier logEndOffset) {
         logEnd = logEndOffset;
     }
 
-    /// Whether the file is missing or illegible, so that epochs must be read from the records.
+    /// Returns true if the file is missing or corrupt, so the epochs must be rebuilt from the
+    /// records.
     boolean isDamaged() {
         entries();
         return damaged;
     }
 
-    /// This one, read from the records if the file was illegible.
+    /// Returns this cache, after rebuilding it from the records if the file was missing or corrupt.
     EpochCache sound(LogSegments segments) {
         if (isDamaged()) {
             if (segments.isEmpty()) {
-                damaged = false; // There is nothing that it could have said.
+                damaged = false; // An empty log has no epochs to lose.
             } else {
                 rebuild(segments);
             }
@@ -81,8 +84,8 @@ final class EpochCache {
         return entries().isEmpty() ? -1 : entries().getLast().epoch();
     }
 
-    /// From `startOffset` on records are of `epoch`. What an older epoch claimed from there on, it
-    /// never wrote.
+    /// Starts `epoch` at `startOffset`. Older epochs that start at or after that offset wrote no
+    /// records and are removed.
     void assign(int epoch, long startOffset) {
         if (epoch <= latest()) {
             return;
@@ -95,8 +98,8 @@ final class EpochCache {
         dirty = true;
     }
 
-    /// A batch of `epoch` stands at `offset`, whatever was believed. An epoch that began there and
-    /// wrote nothing, and an older file after a crash, may have said otherwise.
+    /// Updates the cache to match a batch of `epoch` at `offset`. The cache may disagree because a
+    /// later epoch started there without writing, or because a crash restored an older file.
     void observe(int epoch, long offset) {
         var list = entries();
         if (list.removeIf(entry -> entry.startOffset() <= offset && entry.epoch() > epoch)) {
@@ -109,7 +112,7 @@ final class EpochCache {
         }
     }
 
-    /// Reads the epochs from the records, which have them all.
+    /// Rebuilds the cache from the leader epochs in the batch headers.
     void rebuild(LogSegments segments) {
         entries = new ArrayList<>();
         damaged = false;
@@ -119,7 +122,7 @@ final class EpochCache {
         dirty = true;
     }
 
-    /// Where `epoch` ends: see [EpochEnd].
+    /// Returns the end offset of `epoch`; see [EpochEnd].
     EpochEnd endOffsetFor(int epoch, long logEndOffset) {
         var list = entries();
         if (epoch == EpochEnd.UNKNOWN.epoch() || list.isEmpty() || epoch > latest()) {
@@ -138,10 +141,11 @@ final class EpochCache {
         }
     }
 
-    /// The same for whoever sees no records below the log start: what ended there ended at it.
+    /// Like [#endOffsetFor], for clients, which cannot see records below the log start offset. An
+    /// epoch that ended below it is reported as ending at it.
     ///
-    /// @param present the leader's epoch, which begins at the log's end while nothing was written
-    ///   in it
+    /// @param present the current leader epoch, which starts at the log end offset until a record
+    ///     is written in it
     EpochEnd visibleEndFor(int epoch, int present, LogBounds bounds) {
         if (epoch == present) {
             return new EpochEnd(epoch, bounds.endOffset());
@@ -157,7 +161,7 @@ final class EpochCache {
                 : new EpochEnd(latest() < 0 ? epoch : latest(), bounds.endOffset());
     }
 
-    /// Where the first epoch after `epoch` began; -1 while there is none.
+    /// Returns the start offset of the first epoch after `epoch`, or -1 if there is none.
     long startAfter(int epoch) {
         for (var entry : entries()) {
             if (entry.epoch() > epoch) {
@@ -177,7 +181,8 @@ final class EpochCache {
         return OptionalInt.empty();
     }
 
-    /// The epochs as they are now, for any thread: from an offset to its epoch, -1 when unknown.
+    /// Returns an immutable, thread-safe snapshot that maps an offset to its epoch, or to -1 if
+    /// that is unknown.
     LongToIntFunction frozen() {
         var seen = List.copyOf(entries());
         return offset -> {
@@ -190,7 +195,7 @@ final class EpochCache {
         };
     }
 
-    /// Records from `endOffset` on are gone.
+    /// Removes the epochs that start at or after `endOffset`.
     void truncateFromEnd(long endOffset) {
         if (entries().removeIf(entry -> entry.startOffset() >= endOffset)) {
             dirty = true;
@@ -198,10 +203,10 @@ final class EpochCache {
         }
     }
 
-    /// Forgets epochs after `newest`, which cannot be.
+    /// Removes epochs later than `newest`, which can only result from corruption.
     ///
-    /// @return from where on epochs cannot be trusted, by that or since they were read from the
-    ///   records; -1 when all can
+    /// @return the first offset whose epoch is suspect, either for that reason or because of
+    ///     inconsistencies found during a rebuild; -1 if there is none
     long mend(int newest) {
         long from = startAfter(newest);
         if (from >= 0) {
@@ -216,7 +221,8 @@ final class EpochCache {
         return from;
     }
 
-    /// Records below `startOffset` are gone; the epoch that it is in now begins there.
+    /// Removes the epochs that end at or before `startOffset`, and moves the start of the epoch
+    /// that contains it up to that offset.
     void truncateFromStart(long startOffset) {
         var list = entries();
         while (list.size() > 1 && list.get(1).startOffset() <= startOffset) {
@@ -234,11 +240,11 @@ final class EpochCache {
         dirty = true;
     }
 
-    /// Writes the file, if it does not say so already. A torn one is found out when it is read, and
-    /// the records have all that it says.
+    /// Writes the file if the cache has changed. The write is not fsynced: a torn file is detected
+    /// on load and rebuilt from the records.
     ///
-    /// Epochs that it lacks may come later. Those that it has too many of go here and now: recovery
-    /// would take what is written in their place for torn.
+    /// New epochs may be written in the background. Removed epochs are written synchronously,
+    /// because recovery would otherwise treat the records that replace them as torn.
     void store() {
         if (!dirty) {
             return;
@@ -254,27 +260,26 @@ final class EpochCache {
         }
     }
 
-    /// Writes the file though it says so already.
+    /// Writes the file even if the cache has not changed.
     void rewrite() {
         entries();
         dirty = true;
         store();
     }
 
-    /// Whether the machine's crash could still take back what was written to the file.
+    /// Returns true if the file was written but not fsynced.
     boolean isUnsynced() {
         return unsynced;
     }
 
-    /// The file, if the machine's crash could still take back what was written to it; null
-    /// otherwise. Whoever asks sees to it that it becomes durable.
+    /// Returns the file if it needs an fsync, otherwise null. The caller must perform the fsync.
     @Nullable Path takeUnsynced() {
         var file = unsynced ? folder.resolve(FILE) : null;
         unsynced = false;
         return file;
     }
 
-    /// It did not become so.
+    /// Marks the file as unsynced again after a cancelled flush.
     void giveBackUnsynced() {
         unsynced = true;
     }

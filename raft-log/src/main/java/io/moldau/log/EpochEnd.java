@@ -1,10 +1,11 @@
 package io.moldau.log;
 
-/// Where a leader epoch ends: the first offset that a later epoch wrote, or the log's end.
+/// The end of a leader epoch: the start offset of the next epoch, or the log end offset.
 ///
-/// @param epoch the largest known epoch that is not above the one asked for; -1 when there is none
-/// @param endOffset -1 when there is no such epoch
+/// @param epoch the largest known epoch that is not greater than the requested one; -1 if there is
+///     none
+/// @param endOffset the exclusive end offset; -1 if there is no such epoch
 public record EpochEnd(int epoch, long endOffset) {
-    /// The log knows no epoch that would answer.
+    /// The log has no epoch that matches the request.
     public static final EpochEnd UNKNOWN = new EpochEnd(-1, -1);
 }

@@ -6,15 +6,15 @@ import io.moldau.log.segment.BatchScanner;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the batches that recovery finds can be of the leader epochs that they carry: no checksum
-/// covers those, and a write may have been torn within one. Brings the epochs up to date on the
-/// way.
+/// Validates the leader epochs of the batches that recovery reads, and updates the epoch cache from
+/// them. The CRC does not cover the leader epoch, and a write may be torn inside that field.
 ///
-/// A process writes an epoch down before its first record, so that its end leaves both in
-/// agreement. After the machine's end the checkpoint may lack the latest epochs, and then the
-/// records have them. Where it knows of a later epoch than a record has, or the record before has,
-/// what was not flushed ends. What was flushed was so along with its epochs: of that the checkpoint
-/// is believed, nothing is cut, and the scrub tells where the two differ.
+/// An epoch is checkpointed before its first record is written, so the checkpoint and the records
+/// agree after a process kill. After a machine crash the checkpoint may lack the latest epochs,
+/// which are then taken from the records. The unflushed part of the log ends at the first batch
+/// whose epoch is lower than that of the checkpoint or of the previous batch. Flushed records were
+/// flushed together with their epochs, so for them the checkpoint is trusted, nothing is truncated,
+/// and the scrub reports any mismatch.
 final class EpochJudge implements BatchJudge {
     private static final int UNKNOWN = -1;
 
@@ -24,8 +24,8 @@ final class EpochJudge implements BatchJudge {
     private final LongToIntFunction checkpoint;
     private int latest = UNKNOWN;
 
-    /// @param epochs as they were found
-    /// @param flushed offsets below it were durable
+    /// @param epochs the epoch cache as loaded from disk
+    /// @param flushed the recovery point; offsets below it were durable
     EpochJudge(EpochCache epochs, long flushed) {
         this.epochs = epochs;
         this.flushed = flushed;
@@ -46,9 +46,9 @@ final class EpochJudge implements BatchJudge {
         }
         int least = Math.max(latest, checkpoint.applyAsInt(offset));
         if (!isFlushed && epoch < least) {
-            return "leader epoch %s where it was %s".formatted(epoch, least);
+            return "batch has leader epoch %s, expected at least %s".formatted(epoch, least);
         }
-        latest = epoch; // Nothing that was flushed is cut, however its epochs look.
+        latest = epoch; // Flushed batches are never truncated because of their epoch.
         epochs.observe(epoch, offset);
         return null;
     }

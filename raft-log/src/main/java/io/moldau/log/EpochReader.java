@@ -4,11 +4,11 @@ import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.BatchScanner;
 import io.moldau.log.segment.Segment;
 
-/// Reads leader epochs from the records, where their checkpoint is lost.
+/// Rebuilds the leader epoch cache from batch headers when the checkpoint file is lost.
 ///
-/// No checksum covers a batch's epoch and first offset. But neither ever falls from one batch to
-/// the next: where they seem to, a bit has flipped, and nothing here tells whether in this batch or
-/// in those before it.
+/// The CRC does not cover a batch's leader epoch or base offset, but neither ever decreases from
+/// one batch to the next. A decrease therefore indicates corruption, either in this batch or in
+/// earlier ones; the headers do not show which.
 final class EpochReader {
     static final long NOWHERE = -1;
 
@@ -38,7 +38,7 @@ final class EpochReader {
         if (batch.baseOffset() < next) {
             doubt(gapFrom);
         } else if (batch.baseOffset() > next) {
-            gapFrom = next; // As compaction leaves them, or a flipped bit.
+            gapFrom = next; // Caused by compaction or by corruption.
         }
         next = batch.lastOffset() + 1;
         if (epoch >= 0 && epoch < epochs.latest()) {
@@ -53,7 +53,7 @@ final class EpochReader {
         doubtfulFrom = doubtfulFrom == NOWHERE ? from : Math.min(doubtfulFrom, from);
     }
 
-    /// From where on what was read may be wrong; or [#NOWHERE].
+    /// Returns the offset from which the rebuilt epochs may be wrong, or [#NOWHERE].
     long doubtfulFrom() {
         return doubtfulFrom;
     }

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What of one log is durable, and the flush under way. All but the failure belongs to the log's
-/// owner.
+/// Tracks the recovery point of one log and the flush in progress. Confined to the partition's
+/// shard thread, unless a method states otherwise.
 final class FlushState {
-    /// About so much of each log must be read anew after a kill, at most.
+    /// The approximate maximum number of bytes per log that recovery reads after a process kill.
     static final long UNFLUSHED_BYTES_MAX = 64L << 20;
 
     private final LogContext context;
@@ -23,7 +23,7 @@ final class FlushState {
     private volatile UncheckedIOException failure;
     private volatile boolean abandoned;
     private long lastFlushMs;
-    private long unflushedBytes; // Apart from those that the flush under way takes along.
+    private long unflushedBytes; // Excludes the bytes of the flush in progress.
     private long bytesUnderWay;
     private int truncations;
     private boolean newNames;
@@ -31,7 +31,7 @@ final class FlushState {
     private volatile boolean identified;
     private boolean underWay;
 
-    /// @param clean whether all that was found is durable, names included
+    /// @param clean whether all existing files and their directory entries are durable
     FlushState(
             LogContext context,
             Path folder,
@@ -40,14 +40,14 @@ final class FlushState {
             long nowMs,
             boolean clean) {
         this.backlog = backlog;
-        this.newNames = !clean; // Whoever made them may have died before they were synced.
+        this.newNames = !clean; // The previous process may not have synced the directory.
         this.context = context;
         this.folder = folder;
         this.recoveryPoint = recoveryPoint;
         this.lastFlushMs = nowMs;
     }
 
-    /// Offsets below this are durable. Any thread.
+    /// Returns the offset below which all records are durable. Thread-safe.
     long recoveryPoint() {
         return recoveryPoint;
     }
@@ -56,13 +56,13 @@ final class FlushState {
         return underWay;
     }
 
-    /// Why a flush failed; null when none has. What the disk did not take it may have forgotten, so
-    /// no later flush can make up for it. Any thread.
+    /// Returns the cause of a failed flush, or null if none has failed. The operating system may
+    /// have dropped the dirty pages, so a later flush cannot repair the failure. Thread-safe.
     @Nullable UncheckedIOException failure() {
         return failure;
     }
 
-    /// A file was made: its name, too, must survive.
+    /// Records that a file was created, so the next flush must also fsync the directory.
     void onNewName() {
         newNames = true;
     }
@@ -82,7 +82,7 @@ final class FlushState {
                 || (!segments.isEmpty() && segments.last().baseOffset() > recoveryPoint);
     }
 
-    /// Whether it would take long to read what a kill would leave in doubt.
+    /// Returns true if recovering the unflushed bytes after a process kill would take too long.
     private boolean isMuchUnflushed() {
         return unflushedBytes >= UNFLUSHED_BYTES_MAX;
     }
@@ -92,10 +92,10 @@ final class FlushState {
         recoveryPoint = Math.min(recoveryPoint, offset);
     }
 
-    /// The log is closed, all of it. Returns whether something besides its records is not durable.
+    /// Prepares the final flush. Returns true if a directory entry or an index is not yet durable.
     boolean onClose(LogSegments segments) {
         closing = true;
-        newNames |= underWay; // Nobody will complete it.
+        newNames |= underWay; // The flush in progress will never be completed.
         if (newNames || segments.isEmpty()) {
             return newNames;
         }
@@ -106,23 +106,24 @@ final class FlushState {
         return segment.files().indexes().stream().anyMatch(PooledFile::isUnsynced);
     }
 
-    /// How often what was written was taken away again.
+    /// Returns the number of truncations so far.
     int truncations() {
         return truncations;
     }
 
-    /// The log is being deleted: nobody cares any more.
+    /// Ignores flush failures from now on, because the log is being released or deleted.
     void abandon() {
         abandoned = true;
     }
 
-    /// @param epochsFile to be made durable along with the records; null when it is
+    /// @param epochsFile the leader epoch checkpoint to fsync with the records; null if it is
+    ///     already durable
     Ticket begin(LogSegments segments, long endOffset, @Nullable Path epochsFile) {
         var files = new ArrayList<PooledFile>(1);
         for (int i = segments.count() - 1; i >= 0; i--) {
-            boolean sealed = closing || i + 1 < segments.count(); // Nobody will mend its indexes.
+            boolean sealed = closing || i + 1 < segments.count(); // Its indexes are final.
             boolean flushed = segments.endOffset(i, endOffset) <= recoveryPoint;
-            boolean changed = segments.get(i).file().isUnsynced(); // A torn tail was cut.
+            boolean changed = segments.get(i).file().isUnsynced(); // A torn tail was truncated.
             if (flushed
                     && !changed
                     && i + 1 < segments.count()
@@ -146,7 +147,7 @@ final class FlushState {
         return ticket;
     }
 
-    /// It did not come to anything, and the next one has all of it to do.
+    /// Cancels a flush. The next flush takes over its work.
     void cancel(Ticket ticket) {
         underWay = false;
         unflushedBytes += bytesUnderWay;
@@ -160,7 +161,7 @@ final class FlushState {
         if (ticket.truncations == truncations) {
             Invariant.check(
                     ticket.endOffset <= logEndOffset,
-                    "flushed up to %s a log that ends at %s",
+                    "flushed up to offset %s, beyond the log end offset %s",
                     ticket.endOffset,
                     logEndOffset);
             recoveryPoint = Math.max(recoveryPoint, ticket.endOffset);
@@ -178,14 +179,13 @@ final class FlushState {
             implements FlushTicket {
         @Override
         public void sync() {
-            // Segments that were given up are not flushed any more: with their old names and
-            // without
-            // their records they would be a gap before those that are.
+            // Deleted segments are no longer flushed, so rename them first. Otherwise a crash could
+            // restore them without their records, as a gap before the flushed segments.
             log.backlog.finish();
             try {
                 files.forEach(this::syncFile);
                 if (!log.identified) {
-                    // Or after a crash nobody knows whose records these are.
+                    // Otherwise a crash could leave records without a topic id.
                     AtomicFile.force(
                             log.context.disk(), log.folder.resolve(PartitionMetadata.FILE));
                 }
@@ -199,7 +199,7 @@ final class FlushState {
                 log.identified = true;
             } catch (UncheckedIOException e) {
                 if (!log.abandoned) {
-                    // Of a file that could not be opened nothing was asked yet.
+                    // If a file could not be opened, no fsync has failed yet.
                     if (DiskTrouble.of(e) != DiskTrouble.TOO_MANY_FILES) {
                         log.failure = e;
                         SyncFailure.mark(log.context.disk(), log.folder);
@@ -213,7 +213,7 @@ final class FlushState {
             try {
                 file.force();
             } catch (UncheckedIOException e) {
-                if (!file.isDeleted()) { // Retention was quicker.
+                if (!file.isDeleted()) { // Retention may have deleted the file meanwhile.
                     throw e;
                 }
             }

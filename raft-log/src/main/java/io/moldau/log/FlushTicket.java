@@ -1,13 +1,15 @@
 package io.moldau.log;
 
-/// A flush under way. Its owner takes it with [PartitionLog#beginFlush()], any thread calls
-/// [#sync()], and the owner hands it back to [PartitionLog#completeFlush]; appends go on meanwhile.
+/// A flush in progress. The shard thread obtains it from [PartitionLog#beginFlush()], any thread
+/// calls [#sync()], and the shard thread passes it to [PartitionLog#completeFlush]. Appends
+/// continue meanwhile.
 public interface FlushTicket {
-    /// Offsets below this are durable once [#sync()] has returned.
+    /// Returns the offset below which all records are durable after [#sync()] returns.
     long endOffset();
 
-    /// Waits for the disk. On any thread but the partition's own.
+    /// Fsyncs the files. Blocks, so it should not run on the partition's shard thread.
     ///
-    /// @throws java.io.UncheckedIOException the disk refused; nothing may be believed durable
+    /// @throws java.io.UncheckedIOException if an fsync fails; none of the records may be
+    ///     considered durable
     void sync();
 }

@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/// Kafka's names for the folders of a log directory: `<topic>-<partition>`, with a suffix for what
-/// is put aside.
+/// Kafka's names for partition directories: `<topic>-<partition>`, with a suffix for deleted and
+/// stray directories.
 final class FolderName {
     static final String DELETED = "-delete";
     static final String STRAY = "-stray";
@@ -14,7 +14,7 @@ final class FolderName {
     private static final int NAME_MAX = 255;
     private static final Pattern LIVE = Pattern.compile("([a-zA-Z0-9._-]+)-([0-9]{1,9})");
 
-    /// Only the names that [#aside] makes. Kafka's have 32 hexadecimal digits in the middle.
+    /// Matches only names created by [#aside]. Kafka's have 32 hexadecimal digits in the middle.
     private static final Pattern OWN_DELETED = Pattern.compile(".+\\.[A-Za-z0-9_]{22}" + DELETED);
 
     private static final Pattern ANY_ASIDE =
@@ -26,20 +26,21 @@ final class FolderName {
         return partition.topic() + '-' + partition.partition();
     }
 
-    /// A name that no live folder has. Long topics are shortened, since file names have a bound.
+    /// Returns a unique name that cannot belong to a live partition. Long topic names are shortened
+    /// to fit the file name limit.
     static String aside(TopicPartition partition, Uuid unique, String suffix) {
         var tail = '.' + unique.toString().replace('-', '_') + suffix;
         var head = of(partition);
         return head.substring(0, Math.min(head.length(), NAME_MAX - tail.length())) + tail;
     }
 
-    /// Whether Moldau renamed this directory in order to delete it.
+    /// Returns true if Moldau renamed this directory in order to delete it.
     static boolean isDeleted(String name) {
         return OWN_DELETED.matcher(name).matches();
     }
 
-    /// The former name of a stray directory: one that Moldau set aside, or one that Kafka left as
-    /// `-stray`, `-delete` or `-future`. Empty for any other name.
+    /// Returns the former name of a stray directory: one that Moldau marked as stray, or one that
+    /// Kafka left as `-stray`, `-delete` or `-future`. Empty for any other name.
     static Optional<String> parseStray(String name) {
         var matcher = ANY_ASIDE.matcher(name);
         return matcher.matches() && !isDeleted(name)
@@ -47,7 +48,7 @@ final class FolderName {
                 : Optional.empty();
     }
 
-    /// Empty when this is no live partition's folder.
+    /// Returns the partition, or empty if this is not the name of a live partition directory.
     static Optional<TopicPartition> parse(String name) {
         var matcher = LIVE.matcher(name);
         return matcher.matches()

@@ -21,8 +21,9 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The appending side of one log: checks what came, gives it offsets, finds room for it, writes it,
-/// and only then lets readers know. Belongs to the partition's own thread.
+/// The append path of one log: validates a batch, assigns its offsets, selects or rolls the
+/// segment, writes the batch, and then makes it visible to readers. Confined to the partition's
+/// shard thread.
 final class LogAppender {
     private final LogBounds bounds;
     private final LogSegments segments;
@@ -39,7 +40,7 @@ final class LogAppender {
     private @Nullable Compression codec;
     private long lastAppendMs;
 
-    /// Whether the last segment knows of an aborted transaction that its file does not.
+    /// True if the active segment has an aborted transaction that is not yet in its index file.
     private boolean abortedWaits;
 
     LogAppender(
@@ -79,7 +80,7 @@ final class LogAppender {
         transactionRules = rules.forTransactions();
     }
 
-    /// When something was last appended, or the log was opened.
+    /// Returns the time of the last append, or the time when the log was opened.
     long lastAppendMs() {
         return lastAppendMs;
     }
@@ -97,7 +98,7 @@ final class LogAppender {
             ByteBuffer records, BatchRules demands, int leaderEpoch, long nowMs) {
         Invariant.check(
                 leaderEpoch >= latestEpoch(),
-                "leader epoch %s after %s",
+                "leader epoch %s is lower than the latest epoch %s",
                 leaderEpoch,
                 latestEpoch());
         var validator = BatchValidator.ofThisThread();
@@ -133,7 +134,7 @@ final class LogAppender {
     AppendResult appendMarker(EndMarker marker, int leaderEpoch, long nowMs) {
         Invariant.check(
                 leaderEpoch >= latestEpoch(),
-                "leader epoch %s after %s",
+                "leader epoch %s is lower than the latest epoch %s",
                 leaderEpoch,
                 latestEpoch());
         var known = producers.load(segments, bounds.endOffset(), nowMs);
@@ -149,8 +150,9 @@ final class LogAppender {
         return new Appended(offset, offset, -1, batch.remaining());
     }
 
-    /// Takes note of whose batch was written, and of a transaction that it aborted. The batch is in
-    /// the log by now, so a full disk changes nothing about that.
+    /// Updates the producer state for a written batch, and the transaction index if the batch
+    /// aborts a transaction. The batch is already in the log, so a full disk must not fail the
+    /// append here.
     private void noteProducer(ProducerStates known, ByteBuffer batch, int at, long nowMs) {
         var aborted = ProducerStore.note(known, batch, at, nowMs);
         if (aborted != null) {
@@ -159,10 +161,10 @@ final class LogAppender {
         }
     }
 
-    /// Writes what a full disk did not take of the list of aborted transactions: before a flush,
-    /// and before the segment ends.
+    /// Writes the transaction index entries that a full disk rejected earlier. Called before a
+    /// flush and before a roll.
     ///
-    /// @throws java.io.UncheckedIOException it is full still
+    /// @throws java.io.UncheckedIOException if the disk is still full
     void storeAborted() {
         if (abortedWaits) {
             segments.last().files().transactions().store();
@@ -190,10 +192,10 @@ final class LogAppender {
         if (!(verdict instanceof Duplicate again)) {
             return verdict;
         }
-        // Or it would be acknowledged though it is gone.
+        // Otherwise a retry of a truncated batch would be acknowledged.
         Invariant.check(
                 again.lastOffset() < bounds.endOffset(),
-                "producer %s has offset %s in a log that ends at %s",
+                "producer %s has a batch at offset %s, beyond the log end offset %s",
                 producerId,
                 again.lastOffset(),
                 bounds.endOffset());
@@ -248,8 +250,8 @@ final class LogAppender {
         return new Appended(baseOffset, bounds.endOffset() - 1, -1, records.remaining());
     }
 
-    /// Epochs never fall. Of a later one there may be no more here than its beginning, which came
-    /// to nothing; records of it are none that a leader has written.
+    /// Verifies that the leader epoch does not decrease. The log may have a later epoch without
+    /// records, but records with a later epoch cannot come from a leader and are corrupt.
     private void checkEpoch(int next) {
         long from = next < latestEpoch() ? epochs.startAfter(next) : -1;
         if (from >= 0 && from < bounds.endOffset() && !segments.isEmpty()) {
@@ -259,18 +261,18 @@ final class LogAppender {
                             0,
                             from,
                             -1,
-                            "later leader epochs than %s".formatted(next)));
+                            "records have a leader epoch later than the leader's next batch (%s)".formatted(next)));
         }
     }
 
-    /// Writes one stamped batch behind the last one, and then lets readers know.
+    /// Writes one batch, whose offsets are already assigned, and then makes it visible to readers.
     private long write(ByteBuffer batch, int leaderEpoch, long maxTimestamp, long nowMs) {
         int position = batch.position();
         long baseOffset = BatchLayout.baseOffset(batch, position);
         long lastOffset = baseOffset + BatchLayout.lastOffsetDelta(batch, position);
         Invariant.check(
                 baseOffset >= bounds.endOffset() && lastOffset >= baseOffset,
-                "offsets %s to %s behind a log that ends at %s",
+                "cannot append offsets %s to %s at log end offset %s",
                 baseOffset,
                 lastOffset,
                 bounds.endOffset());
@@ -285,7 +287,7 @@ final class LogAppender {
         } finally {
             batch.position(position);
         }
-        // Only now: if the write throws, no reader has heard of these offsets.
+        // Publish after the write, so that readers never see the offsets of a failed append.
         bounds.onAppended(lastOffset + 1, count);
         flushes.onAppended(count);
         lastAppendMs = nowMs;
@@ -311,12 +313,12 @@ final class LogAppender {
         return isFull || isOld ? roll(nowMs) : active;
     }
 
-    /// How long the segment may grow.
+    /// Returns the age at which the segment is rolled.
     long segmentMs(Segment segment) {
         return config.segmentMsMax() - jitterMs(segment.baseOffset());
     }
 
-    /// Spreads the segments' ends over time: as good as random, and the same on every run.
+    /// Returns a pseudo-random but deterministic jitter, which spreads segment rolls over time.
     private long jitterMs(long baseOffset) {
         if (config.segmentJitterMs() <= 0) {
             return 0;
@@ -325,7 +327,7 @@ final class LogAppender {
         return Math.floorMod(mixed >>> 16, config.segmentJitterMs());
     }
 
-    /// Closes the last segment and begins the next one.
+    /// Seals the active segment and starts a new one.
     Segment roll(long nowMs) {
         producers.load(segments, bounds.endOffset(), nowMs);
         storeAborted();

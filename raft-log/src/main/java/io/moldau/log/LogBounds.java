@@ -2,8 +2,8 @@ package io.moldau.log;
 
 import io.moldau.env.Invariant;
 
-/// Where one log begins and ends, and how large it is. Its owner writes, any thread reads; the
-/// thread that writes checkpoints says how much of it the disk keeps.
+/// The start offset, end offset and size of one log. The shard thread writes them and any thread
+/// may read them. The checkpoint thread sets the durable start offset.
 final class LogBounds {
     private volatile long startOffset;
     private volatile long endOffset;
@@ -13,7 +13,7 @@ final class LogBounds {
     LogBounds(long startOffset, long endOffset, long sizeBytes) {
         Invariant.check(
                 0 <= startOffset && startOffset <= endOffset,
-                "a log from %s to %s",
+                "invalid log range: start offset %s, end offset %s",
                 startOffset,
                 endOffset);
         this.startOffset = startOffset;
@@ -25,7 +25,7 @@ final class LogBounds {
         return startOffset;
     }
 
-    /// The log start after a crash, at least.
+    /// Returns the lowest log start offset that is possible after a crash.
     long durableStartOffset() {
         return Math.min(durableStartOffset, startOffset);
     }
@@ -34,30 +34,30 @@ final class LogBounds {
         durableStartOffset = offset;
     }
 
-    /// The next offset to be given.
+    /// Returns the next offset to be assigned.
     long endOffset() {
         return endOffset;
     }
 
-    /// Bytes of records on disk.
+    /// Returns the total size of the segment files.
     long sizeBytes() {
         return sizeBytes;
     }
 
-    /// The records below `offset` are forgotten.
+    /// Advances the log start offset to `offset`.
     void startAt(long offset) {
         Invariant.check(
                 startOffset <= offset && offset <= endOffset,
-                "a log from %s to %s starts at %s",
+                "log with offsets %s to %s cannot start at %s",
                 startOffset,
                 endOffset,
                 offset);
         startOffset = offset;
     }
 
-    /// Nothing is left, and the next record gets `offset`.
+    /// Resets the log to empty; the next record gets `offset`.
     void restartAt(long offset, long newSizeBytes) {
-        Invariant.check(offset >= 0, "a log restarts at %s", offset);
+        Invariant.check(offset >= 0, "log cannot restart at negative offset %s", offset);
         startOffset = offset;
         endOffset = offset;
         sizeBytes = newSizeBytes;
@@ -66,7 +66,7 @@ final class LogBounds {
     void onAppended(long newEndOffset, int bytes) {
         Invariant.check(
                 newEndOffset > endOffset && bytes > 0,
-                "%s bytes take the log from %s to %s",
+                "invalid append of %s bytes: log end offset would move from %s to %s",
                 bytes,
                 endOffset,
                 newEndOffset);
@@ -75,11 +75,11 @@ final class LogBounds {
         sizeBytes = grown;
     }
 
-    /// The records from `offset` on are gone.
+    /// Lowers the log end offset to `offset` after a truncation.
     void endAt(long offset, long newSizeBytes) {
         Invariant.check(
                 startOffset <= offset && offset <= endOffset,
-                "a log from %s to %s is cut at %s",
+                "log with offsets %s to %s cannot be truncated to %s",
                 startOffset,
                 endOffset,
                 offset);

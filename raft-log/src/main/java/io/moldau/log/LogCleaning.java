@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Compaction, as far as it is the log's own: what may be compacted, and putting the outcome in its
-/// place. Reading and writing are done by a [io.moldau.log.clean.LogCleaner] on another thread.
+/// The log's part of compaction: selects the segments to compact and swaps in the cleaned segments.
+/// A [io.moldau.log.clean.LogCleaner] reads and writes the segments on another thread.
 ///
-/// Called by the partition's own thread and no other, except where said.
+/// Confined to the partition's shard thread, unless a method states otherwise.
 public final class LogCleaning {
     private final LogContext context;
     private final OpenedLog opened;
@@ -45,41 +45,42 @@ public final class LogCleaning {
         config = newConfig;
     }
 
-    /// The log is: nothing is compacted any more.
+    /// Stops compaction because the log is closed.
     void close() {
         logClosed = true;
     }
 
-    /// Whether records may be missing on purpose, in the middle.
+    /// Returns true if compaction may have left gaps in the offsets.
     boolean mayHaveGaps() {
         return config.compacts() || cleanedUpTo > 0;
     }
 
-    /// Records below it were compacted. Any thread.
+    /// Returns the offset below which the log is compacted. Thread-safe.
     public long cleanedUpTo() {
         return cleanedUpTo;
     }
 
-    /// Goes on from what a checkpoint said.
+    /// Restores the compaction progress from the cleaner checkpoint.
     void resumeAt(long offset) {
         cleanedUpTo = Math.clamp(offset, 0, bounds.endOffset());
     }
 
-    /// The leader has compacted what it sends: offsets are missing here on purpose from now on,
-    /// whatever the topic's settings will be. Of the first record, to compact it says nothing new.
+    /// Records that the leader sent compacted batches, so gaps are valid from now on, regardless of
+    /// the topic configuration. Uses offset 1 as the marker, because compacting only the first
+    /// record changes nothing.
     void onGap() {
         cleanedUpTo = Math.max(cleanedUpTo, 1);
     }
 
-    /// Records from `offset` on are gone, others will come.
+    /// Invalidates running jobs and lowers the compaction progress after a truncation to `offset`.
     void onTruncated(long offset) {
         generation++;
         cleanedUpTo = Math.min(cleanedUpTo, offset);
     }
 
-    /// What compaction could do now.
+    /// Returns the segments that can be compacted now.
     ///
-    /// @param stableEnd records below it are committed and their transactions decided
+    /// @param stableEnd the last stable offset
     public CleanPlan plan(long nowMs, long stableEnd) {
         var closed = new ArrayList<CleanPlan.Candidate>();
         if (config.compacts() && !logClosed && hasDirt()) {
@@ -94,7 +95,7 @@ public final class LogCleaning {
                                 segment::firstTimestampMs));
             }
         }
-        // What a crash of the machine could take back must not be the reason why others go.
+        // A record that a machine crash could lose must not cause the removal of older records.
         long end = Math.min(stableEnd, flushes.recoveryPoint());
         var rules =
                 new CleanPlan.Rules(
@@ -108,7 +109,7 @@ public final class LogCleaning {
         return segments.count() > 1 && segments.last().baseOffset() > cleanedUpTo;
     }
 
-    /// What a cleaner needs to carry the plan out; null when there is nothing to do.
+    /// Returns the job for a cleaner, or null if there is nothing to compact.
     public @Nullable CleanJob begin(long nowMs, long stableEnd) {
         var plan = plan(nowMs, stableEnd);
         if (plan.segments() == 0) {
@@ -155,8 +156,8 @@ public final class LogCleaning {
         return sources;
     }
 
-    /// Puts a cleaned segment in the place of those that it was made from. Whoever reads these goes
-    /// on reading them. False, and nothing is done, when the log has changed under the cleaner.
+    /// Replaces the source segments with the cleaned segment. Reads in progress continue on the old
+    /// files. Returns false and changes nothing if the log was modified while the cleaner ran.
     public boolean replace(CleanJob job, List<CleanSource> group, Segment cleaned) {
         int first = segments.all().indexOf(group.getFirst().segment());
         boolean unchanged =
@@ -178,12 +179,12 @@ public final class LogCleaning {
         return true;
     }
 
-    /// A cleaning is through: the next one goes on at `offset`.
+    /// Completes a job. The next one starts at `offset`.
     public void finish(CleanJob job, long offset) {
         if (job.generation() == generation) {
             check(
                     offset <= flushes.recoveryPoint(),
-                    "compacted up to %s, flushed up to %s",
+                    "compacted up to offset %s, beyond the recovery point %s",
                     offset,
                     flushes.recoveryPoint());
             cleanedUpTo = offset;

@@ -5,12 +5,12 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of one topic that its logs honour, under Kafka's names, with Kafka's defaults.
+/// The topic configuration that applies to a log, with Kafka's names and defaults.
 ///
-/// @param segmentJitterMs upper bound of what is taken off `segmentMs` at random for each segment
-/// @param minCleanableDirtyRatio share of the log that must be uncompacted before it is compacted
-/// @param deleteRetentionMs how long the mark of a deleted key stays once compaction has seen it
-/// @param cleanupPolicy `delete`, `compact`, or both with a comma
+/// @param segmentJitterMs the maximum random jitter subtracted from `segmentMs` for each segment
+/// @param minCleanableDirtyRatio the fraction of the log that must be dirty before it is compacted
+/// @param deleteRetentionMs how long a tombstone is retained after it is first compacted
+/// @param cleanupPolicy `delete`, `compact`, or both, separated by a comma
 /// @param compressionType `producer`, `uncompressed`, `gzip`, `snappy`, `lz4` or `zstd`
 /// @param messageTimestampType `CreateTime` or `LogAppendTime`
 public record LogConfig(
@@ -71,13 +71,13 @@ public record LogConfig(
                     100 << 20,
                     1_000_000);
 
-    /// Kafka's defaults.
+    /// Returns Kafka's defaults.
     public static LogConfig defaults() {
         return DEFAULTS;
     }
 
-    /// The defaults with `settings` laid over them; names that are not the log's business are
-    /// passed over.
+    /// Returns the defaults overridden by `settings`. Settings that do not apply to logs are
+    /// ignored.
     public static LogConfig of(Map<String, String> settings) {
         var config = DEFAULTS;
         for (var setting : settings.entrySet()) {
@@ -86,17 +86,17 @@ public record LogConfig(
         return config;
     }
 
-    /// This with one setting changed.
+    /// Returns a copy with one setting changed.
     ///
-    /// @param name topic-level name (`segment.bytes`); any other leaves everything as it is
-    /// @throws NumberFormatException the value is no number where one is due
+    /// @param name the topic-level name, such as `segment.bytes`; other names are ignored
+    /// @throws NumberFormatException if a numeric setting has a non-numeric value
     public LogConfig with(String name, String value) {
         var changed = new LogConfigDraft(this);
         changed.set(name, value);
         return changed.toConfig();
     }
 
-    /// How batches are compressed on disk; null when they stay as the producer sent them.
+    /// Returns the compression for stored batches, or null to retain the producer's compression.
     @Nullable Compression codec() {
         return switch (compressionType) {
             case "producer" -> null;
@@ -111,22 +111,24 @@ public record LogConfig(
         };
     }
 
-    /// Whether records must have a key.
+    /// Returns true if the cleanup policy includes `compact`, in which case records must have a
+    /// key.
     public boolean compacts() {
         return cleanupPolicy.contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     }
 
-    /// How old a segment may get: what must be compacted by some time must be closed by then.
+    /// Returns the maximum age of the active segment. In a compacted topic it must also be rolled
+    /// within `max.compaction.lag.ms`.
     public long segmentMsMax() {
         return compacts() ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs;
     }
 
-    /// Whether retention may take segments away.
+    /// Returns true if retention may delete segments.
     public boolean deletes() {
         return cleanupPolicy.contains(TopicConfig.CLEANUP_POLICY_DELETE);
     }
 
-    /// Whether records are stamped here rather than by their producer.
+    /// Returns true if the broker sets the record timestamps (`LogAppendTime`).
     public boolean stampsAppendTime() {
         return messageTimestampType.equals("LogAppendTime");
     }

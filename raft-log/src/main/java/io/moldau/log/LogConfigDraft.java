@@ -2,7 +2,7 @@ package io.moldau.log;
 
 import org.apache.kafka.common.config.TopicConfig;
 
-/// A [LogConfig] being changed, one field at a time.
+/// A mutable copy of a [LogConfig].
 final class LogConfigDraft {
     private int segmentBytes;
     private long segmentMs;
@@ -104,7 +104,7 @@ final class LogConfigDraft {
             case TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG ->
                     maxCompactionLagMs = Long.parseLong(value);
             default -> {
-                // Not the log's business.
+                // The setting does not apply to logs.
             }
         }
     }

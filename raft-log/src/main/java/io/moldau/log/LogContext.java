@@ -7,13 +7,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/// What the logs of one directory share.
+/// The resources shared by the logs of one log directory.
 ///
-/// @param syncRoot makes the names of new folders durable, if there are any
-/// @param checkpoint writes the directory's checkpoints, for a log whose recovery point went back
-/// @param aside runs what may wait for the disk, which no log's own thread should
-/// @param flushedBytes how much was flushed since the last checkpoint was written
-/// @param onRecovered is told how many bytes of a segment were seen to
+/// @param syncRoot fsyncs the log directory if partition directories were created in it
+/// @param checkpoint writes the directory's checkpoints; called when a recovery point decreases
+/// @param aside runs tasks that may block on the disk, which a shard thread should not
+/// @param flushedBytes the bytes flushed since the last checkpoint
+/// @param onRecovered receives the number of segment bytes that recovery has processed
 record LogContext(
         Disk disk,
         FilePool files,

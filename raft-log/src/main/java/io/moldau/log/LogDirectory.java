@@ -23,8 +23,8 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One directory of `log.dirs`: its lock, its clean-shutdown mark, its checkpoints, and the bounded
-/// set of files that its logs keep open. Any thread.
+/// One directory of `log.dirs`, with its lock, clean shutdown marker, checkpoints and bounded pool
+/// of open files. Thread-safe.
 public final class LogDirectory implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogDirectory.class);
 
@@ -80,16 +80,17 @@ public final class LogDirectory implements AutoCloseable {
                         bytesRecovered::addAndGet);
     }
 
-    /// Locks the directory, made when missing.
+    /// Creates the directory if it is missing, and locks it.
     ///
-    /// @param maxOpenFiles segment files open at once, apart from those being read this moment
-    /// @throws DirectoryInUseException another process has it
-    /// @throws UncheckedIOException it cannot be used; the message says why in one sentence
+    /// @param maxOpenFiles the maximum number of open segment files, excluding those being read
+    /// @throws DirectoryInUseException if another process holds the lock
+    /// @throws UncheckedIOException if the directory is unusable; the message gives the reason in
+    ///     one sentence
     public static LogDirectory open(Path root, Clock clock, int maxOpenFiles) {
         return open(root, Disk.system(), clock, maxOpenFiles);
     }
 
-    /// As above, on a disk of the caller's choice.
+    /// Opens the directory on the given disk.
     public static LogDirectory open(Path root, Disk disk, Clock clock, int maxOpenFiles) {
         try {
             disk.createDirectories(root);
@@ -109,8 +110,8 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /// From here on a crash is an unclean stop; what earlier processes meant to remove goes with
-    /// the first [#sweep()].
+    /// Deletes the clean shutdown marker, so that a crash from now on is detected, and queues the
+    /// deletions that earlier processes did not finish for the first [#sweep()].
     private void removeLeftovers() {
         disk.delete(root.resolve(CLEAN_SHUTDOWN));
         disk.syncDirectory(root);
@@ -129,8 +130,8 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /// From now on logs leave to `executor` what may wait for the disk. Until then each does it on
-    /// its own thread.
+    /// Sets the executor for file operations that may block. Until this is called, each log runs
+    /// them on its own thread.
     public void workOn(Executor executor) {
         aside = executor;
     }
@@ -139,22 +140,24 @@ public final class LogDirectory implements AutoCloseable {
         return root;
     }
 
-    /// Whether the last stop was a clean one, so that logs open without looking into their records.
+    /// Returns true if the last shutdown was clean, so logs open without recovery.
     public boolean cleanShutdown() {
         return cleanShutdown;
     }
 
-    /// The partition folders on disk, opened or not, wanted or not.
+    /// Returns all partition directories on disk, including those that are not open or not assigned
+    /// to this node.
     public List<LogName> partitions() {
         return folders.all();
     }
 
-    /// Opens the partition's log, recovers it when needed, makes it when missing. Different
-    /// partitions may be opened by different threads at once.
+    /// Opens the partition's log, recovering or creating it as needed. Different partitions may be
+    /// opened concurrently.
     ///
-    /// A folder that belongs to another topic id of the same name is put aside as a stray.
+    /// A directory that belongs to another topic id with the same name is marked as stray.
     ///
-    /// @throws UncheckedIOException the disk refused, now or in an earlier sync of this log
+    /// @throws UncheckedIOException if an I/O operation fails, or an earlier fsync of this log
+    ///     failed
     public PartitionLog openLog(TopicPartition partition, Uuid topicId, LogConfig config) {
         checkSynced(partition);
         var log = logs.get(partition);
@@ -163,11 +166,11 @@ public final class LogDirectory implements AutoCloseable {
         }
         if (!log.topicId().equals(topicId)) {
             throw new IllegalStateException(
-                    "log of %s is open for topic id %s, asked for %s"
+                    "log of %s is open with topic id %s, but %s was requested"
                             .formatted(partition, log.topicId(), topicId));
         }
-        // What is appended in the place of flushed records that are gone is not flushed for that,
-        // and the next recovery must know.
+        // If flushed records were lost, checkpoint the lower recovery point now. Otherwise the next
+        // recovery would treat the records appended at those offsets as flushed.
         if (checkpoints.lowerRecoveryPoint(log)) {
             checkpoint();
         }
@@ -189,23 +192,23 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /// Whoever wants the same log waits, and few who want another one.
+    /// Returns the striped lock for the partition, which few other partitions share.
     private Object guardOf(TopicPartition partition) {
         return guards[Math.floorMod(partition.hashCode(), guards.length)];
     }
 
-    /// Opens a log before somebody asks for it, so that [#openLog] need not read it then. Does
-    /// nothing where it is open, or its folder is not there any more.
+    /// Loads a log in advance, so that [#openLog] does not have to recover it. Does nothing if the
+    /// log is open or its directory no longer exists.
     ///
-    /// @throws UncheckedIOException the disk refused
+    /// @throws UncheckedIOException if an I/O operation fails
     public void openAhead(TopicPartition partition, Uuid topicId, LogConfig config) {
         openAhead(partition, topicId, config, () -> folders.isOf(partition, topicId));
     }
 
-    /// The same, and makes it where it is missing.
+    /// Loads a log in advance, and creates it if it is missing.
     ///
-    /// @param isWanted false once somebody is about to delete it
-    /// @throws UncheckedIOException the disk refused
+    /// @param isWanted returns false once the log is about to be deleted
+    /// @throws UncheckedIOException if an I/O operation fails
     public void openAhead(
             TopicPartition partition, Uuid topicId, LogConfig config, BooleanSupplier isWanted) {
         synchronized (guardOf(partition)) {
@@ -215,14 +218,13 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /// How many bytes of records [#openLog] will have to read, about; 0 for a log that is open, or
-    /// was closed in order.
+    /// Estimates the bytes that [#openLog] must recover; 0 if the log is open or the last shutdown
+    /// was clean.
     public long bytesToRecover(TopicPartition partition) {
         return cleanShutdown || logs.containsKey(partition) ? 0 : folders.unflushedBytes(partition);
     }
 
-    /// How many bytes of records were read by recoveries since the start, as [#bytesToRecover]
-    /// counts them.
+    /// Returns the bytes recovered since startup, counted as in [#bytesToRecover].
     public long bytesRecovered() {
         return bytesRecovered.get();
     }
@@ -249,21 +251,21 @@ public final class LogDirectory implements AutoCloseable {
         return log;
     }
 
-    /// What a failed sync was about, the system may have dropped while it still shows it to whoever
-    /// reads: to recover the log from there would be to invent durability.
+    /// Prevents reopening a log after an fsync failure. The operating system may still serve data
+    /// from the page cache that it will never write, and recovery would treat that data as durable.
     private void checkSynced(TopicPartition partition) {
         var failure = unsynced.get(partition);
         if (failure != null) {
-            SyncFailure.mark(disk, folders.of(partition)); // A full disk may have refused it.
+            SyncFailure.mark(disk, folders.of(partition)); // The first attempt may have failed.
             throw new UncheckedIOException(
-                    "the log of %s failed to reach the disk and stays closed until the node starts again"
+                    "the log of %s failed to fsync and stays closed until the node restarts"
                             .formatted(partition),
                     failure.getCause());
         }
     }
 
-    /// Puts the log's folder aside at once and removes it after `file.delete.delay.ms`. Called by
-    /// the partition's own thread.
+    /// Renames the log's directory immediately and deletes it after `file.delete.delay.ms`. Must
+    /// run on the partition's shard thread.
     public void deleteLog(PartitionLog log) {
         synchronized (guardOf(log.partition())) {
             logs.remove(log.partition(), log);
@@ -273,7 +275,7 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /// As [#deleteLog], for a log that is not open.
+    /// Like [#deleteLog], for a log that is not open.
     public void deleteClosedLog(TopicPartition partition) {
         checkClosed(partition);
         trash.add(putAside(partition), clock.wallMs() + LogConfig.defaults().fileDeleteDelayMs());
@@ -281,13 +283,13 @@ public final class LogDirectory implements AutoCloseable {
 
     /// Turns a log that is not open into a [StrayLog].
     ///
-    /// @param reason for the operator
+    /// @param reason logged for the operator
     public void setAside(TopicPartition partition, String reason) {
         checkClosed(partition);
         folders.setAside(partition, reason);
     }
 
-    /// As [#deleteLog], but the files become a [StrayLog].
+    /// Like [#deleteLog], but the files are kept as a [StrayLog].
     public void setAside(PartitionLog log, String reason) {
         synchronized (guardOf(log.partition())) {
             log.backlog().finish();
@@ -303,17 +305,18 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /// The latest leader epoch in the checkpoint of a log that is not open; -1 if there is none.
+    /// Returns the latest leader epoch in the checkpoint of a log that is not open, or -1 if there
+    /// is none.
     public int latestEpoch(TopicPartition partition) {
         return EpochCache.latestIn(disk, folders.of(partition));
     }
 
-    /// How many [StrayLog]s there are. Does not wait for the disk.
+    /// Returns the number of [StrayLog]s. Does no I/O.
     public int strayCount() {
         return folders.strayCount();
     }
 
-    /// Stops counting the strays that an operator has removed. To be called every few seconds.
+    /// Stops counting the strays that an operator has removed. Call every few seconds.
     public void forgetRemovedStrays() {
         folders.forgetRemovedStrays();
     }
@@ -323,8 +326,8 @@ public final class LogDirectory implements AutoCloseable {
         return folders.putAside(partition, FolderName.DELETED);
     }
 
-    /// Lets go of a log whose disk failed, without touching the disk: its files are recovered at
-    /// the next [#openLog], unless it was a sync that failed.
+    /// Releases a log after a disk failure, without any I/O. The next [#openLog] recovers it,
+    /// unless the failure was a failed fsync.
     public void abandonLog(PartitionLog log) {
         abandoned.add(log.partition());
         if (log.syncFailure() != null) {
@@ -335,7 +338,8 @@ public final class LogDirectory implements AutoCloseable {
         release(log);
     }
 
-    /// Whoever opens the partition's log next waits for what is being done in its folder.
+    /// Releases the log. The next open of the partition waits for any file operation that is still
+    /// running in its directory.
     private List<PooledFile> release(PartitionLog log) {
         var files = log.release();
         if (log.backlog().isWorking()) {
@@ -344,8 +348,8 @@ public final class LogDirectory implements AutoCloseable {
         return files;
     }
 
-    /// Writes recovery points, log start offsets and high watermarks. To be called now and then,
-    /// and after records were deleted.
+    /// Writes the recovery points, log start offsets and high watermarks. Call periodically and
+    /// after records were deleted.
     public synchronized void checkpoint() {
         flushedBytes.set(0);
         var gone = folders.gone();
@@ -353,64 +357,64 @@ public final class LogDirectory implements AutoCloseable {
         folders.onForgotten(gone);
     }
 
-    /// Whether a checkpoint should not wait until it is time: so much was flushed since the last
-    /// one that a recovery which does not know of it would take long, or the last one tells of logs
-    /// that were deleted since, and who makes one of the same name has to write it anew first.
+    /// Returns true if a checkpoint should be written before the next scheduled one: either so much
+    /// was flushed since the last one that recovery would be slow, or the last one lists deleted
+    /// logs, so that creating a log of the same name would have to wait for a new one.
     public boolean checkpointDue() {
         return flushedBytes.get() >= FlushState.UNFLUSHED_BYTES_MAX || folders.hasGone();
     }
 
-    /// Writes the high watermarks alone. They may lag and may be lost: a replica learns its own
-    /// anew, so nothing waits for the disk.
+    /// Writes only the high watermarks, without fsync. They may be stale or lost, because a replica
+    /// learns its high watermark again from replication.
     public synchronized void checkpointHighWatermarks() {
         checkpoints.writeHighWatermarks(logs.values(), false);
     }
 
-    /// Closes files that nobody has used for a while. To be called every few seconds.
+    /// Closes files that have not been used recently. Call every few seconds.
     public void closeIdleFiles() {
         files.closeIdle();
     }
 
-    /// Whether there are files to remove whose delay is over.
+    /// Returns true if any file is due for deletion.
     public boolean isSweepDue() {
         return trash.isDue(clock.wallMs());
     }
 
-    /// Removes them. Takes its time, to leave the disk to others.
+    /// Deletes the files that are due. Throttled, to leave disk bandwidth for requests.
     public void sweep() {
         trash.sweep(clock.wallMs());
     }
 
-    /// Has a [#sweep()] end soon, for good: what is left goes after the next start.
+    /// Permanently stops [#sweep()]. The remaining files are deleted after the next start.
     public void stopSweeping() {
         trash.close();
     }
 
-    /// Has the disk keep where the logs start: see [PartitionLog#durableStartOffset()].
+    /// Makes the log start offsets durable; see [PartitionLog#durableStartOffset()].
     public synchronized void checkpointLogStarts() {
         checkpoints.writeLogStarts(logs.values());
     }
 
-    /// Writes down how far each log is compacted. What is lost of it is compacted again.
+    /// Writes the cleaner checkpoint. If it is lost, the logs are compacted again.
     public synchronized void checkpointCleaned() {
         checkpoints.writeCleaned(logs.values());
     }
 
-    /// How far the scrub has come here, also in earlier processes.
+    /// Returns the scrub progress in this directory, which persists across restarts.
     public ScrubPosition scrubPosition() {
         return scrubPosition;
     }
 
-    /// Writes down how far it has come. What is lost of it is read again.
+    /// Saves the scrub progress. If it is lost, the segments are scrubbed again.
     ///
-    /// @throws UncheckedIOException the disk refused; it goes on from there in this process
+    /// @throws UncheckedIOException if the write fails; this process still uses the new position
     public synchronized void noteScrub(ScrubPosition position) {
         scrubPosition = position;
         position.write(disk, root);
     }
 
-    /// Removes the files of everything that was deleted, without delay: the room is needed. Whoever
-    /// reads them still has them.
+    /// Deletes all files that await deletion immediately, to free disk space. Reads in progress
+    /// keep their open files.
     public void sweepAll() {
         trash.sweepAll();
     }
@@ -423,27 +427,27 @@ public final class LogDirectory implements AutoCloseable {
         return disk.totalBytes(root);
     }
 
-    /// Flushes and closes all logs, leaves the clean-shutdown mark and unlocks. The threads that
-    /// own the logs must have stopped.
+    /// Flushes and closes all logs, writes the clean shutdown marker and releases the lock. The
+    /// shard threads must have stopped.
     @Override
     public void close() {
         if (closed) {
             return;
         }
-        // Several at once: the disk serves flushes that wait together with one write.
+        // Close in parallel, so that the disk can combine concurrent fsyncs.
         try (var closers = Executors.newFixedThreadPool(CLOSING_THREADS)) {
             closeOn(closers);
         }
     }
 
-    /// As [#close()], with the closing of each log on `closers`.
+    /// Like [#close()], but closes the logs on `closers`.
     public void closeOn(Executor closers) {
         if (closed) {
             return;
         }
         closed = true;
         trash.close();
-        // A log that was never opened is as clean as it was found.
+        // A log that was never opened is clean only if the previous shutdown was.
         boolean clean =
                 abandoned.isEmpty() && (cleanShutdown || logs.size() == partitions().size());
         try {
@@ -470,7 +474,7 @@ public final class LogDirectory implements AutoCloseable {
         return clean.get();
     }
 
-    /// Lets go of everything as it is, like a process that is killed: what is there is recovered at
+    /// Releases all resources without flushing, like a killed process. The logs are recovered at
     /// the next start.
     public void abandon() {
         closed = true;
@@ -480,7 +484,7 @@ public final class LogDirectory implements AutoCloseable {
         lock.close();
     }
 
-    @SuppressWarnings("CatchingUnchecked") // Else the directory would pass for cleanly closed.
+    @SuppressWarnings("CatchingUnchecked") // Any failure must prevent the clean shutdown marker.
     private static void closeLog(PartitionLog log, AtomicBoolean clean) {
         try {
             log.close();
@@ -488,7 +492,7 @@ public final class LogDirectory implements AutoCloseable {
             LOGGER.atError()
                     .addKeyValue("partition", log.partition())
                     .setCause(e)
-                    .log("log not closed cleanly, it will be recovered at the next start");
+                    .log("failed to close log; it will be recovered at the next start");
             clean.set(false);
         }
     }

@@ -3,14 +3,16 @@ package io.moldau.log;
 import io.moldau.log.clean.CleanPlan;
 import java.util.List;
 
-/// What a log consists of at one moment, for those who explain it.
+/// A snapshot of a log's segments and compaction state, used to explain retention and compaction to
+/// operators.
 ///
-/// @param segments from the oldest to the newest, which is being written
-/// @param segmentMs how long the newest one may grow, its jitter taken off
-/// @param lastAppendMs when something was last appended, as far as this process knows
-/// @param cleaning what compaction would do now
-/// @param cleanedUpTo records below it were compacted
-/// @param cleanableEnd records below it may be: they are committed, decided and on the disk
+/// @param segments the segments from oldest to newest; the last one is active
+/// @param segmentMs the age at which the active segment is rolled, with its jitter subtracted
+/// @param lastAppendMs the time of the last append known to this process
+/// @param cleaning the current compaction plan
+/// @param cleanedUpTo the offset below which the log is compacted
+/// @param cleanableEnd the offset below which records are stable and flushed, and so may be
+///     compacted
 public record LogFacts(
         List<Segment> segments,
         long segmentMs,
@@ -20,10 +22,10 @@ public record LogFacts(
         long cleanableEnd) {
     /// One segment.
     ///
-    /// @param endOffset base offset of the next one, or the log's end
-    /// @param startedMs time stamp of its first batch, or when it was begun
-    /// @param largestTimestampMs of its records, or of its last change when they carry none; -1
-    ///   when it is empty
+    /// @param endOffset the base offset of the next segment, or the log end offset
+    /// @param startedMs the timestamp of its first batch, or its creation time
+    /// @param largestTimestampMs the largest record timestamp, or the last modification time if the
+    ///     records have none; -1 if the segment is empty
     public record Segment(
             long baseOffset,
             long endOffset,

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens what a partition's folder holds: by its names and the checkpoint alone after a clean stop,
-/// otherwise by reading every batch that may not have reached the disk.
+/// Loads a log from its partition directory. After a clean shutdown it relies on file names and
+/// checkpoints; otherwise it recovers the log by reading every batch that may not have been
+/// flushed.
 final class LogOpener {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogOpener.class);
 
@@ -37,12 +38,13 @@ final class LogOpener {
     private LogDamage illegible;
     private boolean syncFailed;
     private boolean recoveryPointIsLost;
-    private int unindexed; // From this segment on, transaction indexes are to be written anew.
+    private int unindexed; // The first segment whose transaction index must be rebuilt.
     private EpochJudge epochJudge;
     private boolean readsAll;
-    private long segmentBytes; // Of the segment being recovered, that are still to be seen to.
+    private long segmentBytes; // Bytes of the current segment not yet reported as recovered.
 
-    /// @param compacted whether records of the log were compacted once, whatever is done to it now
+    /// @param compacted whether the log was ever compacted, regardless of its current cleanup
+    ///     policy
     LogOpener(
             LogContext context,
             LogConfig config,
@@ -56,9 +58,9 @@ final class LogOpener {
         this.partition = partition;
     }
 
-    /// @param clean whether the last stop was a clean one
-    /// @param recoveryPoint offsets below it were flushed; empty when nothing is known
-    /// @param checkpointedStart the log start as it was last written down
+    /// @param clean whether the last shutdown was clean
+    /// @param recoveryPoint the offset below which records were flushed; empty if unknown
+    /// @param checkpointedStart the log start offset from the last checkpoint
     OpenedLog open(
             Uuid topicId,
             boolean clean,
@@ -81,18 +83,18 @@ final class LogOpener {
                             && flushed == segments.last().search().endOffset();
             end = trusted ? flushed : recover(flushed);
         }
-        if (damage == null && end < flushed) { // Cut by a recovery that nobody heard of.
+        if (damage == null && end < flushed) { // An earlier recovery truncated it, unreported.
             damage = lossAt(end, flushed);
         }
         if (syncFailed) {
             SyncFailure.makeUpFor(context.disk(), folder, topicId, segments, flushed, epochs);
         }
-        if (segments.isEmpty() && !clean) { // Epochs of records that never reached the disk.
+        if (segments.isEmpty() && !clean) { // Drop epochs whose records were never written.
             epochs.truncateFromEnd(end);
         }
         if (start > end || (segments.isEmpty() && start > 0)) {
             end = restartAt(start);
-            flushed = start; // Nothing is left that could be lost.
+            flushed = start; // The log is empty, so nothing is unflushed.
         }
         backlog.finish();
         return new OpenedLog(
@@ -107,7 +109,7 @@ final class LogOpener {
         for (var name : context.disk().list(folder)) {
             if (Trash.isLeftover(name)) {
                 leftovers = true;
-                if (name.endsWith(SegmentNames.DELETED)) { // It may be large, and can wait.
+                if (name.endsWith(SegmentNames.DELETED)) { // May be large, so delete it later.
                     context.trash().add(folder.resolve(name), nowMs);
                 } else {
                     context.disk().delete(folder.resolve(name));
@@ -124,21 +126,22 @@ final class LogOpener {
                 snapshots.add(snapshot);
             }
         }
-        if (leftovers) { // Or a crash brings them back in the place of what is appended next.
+        if (leftovers) { // Otherwise a crash could restore them over newly appended data.
             context.disk().syncDirectory(folder);
         }
         found.sort(Comparator.comparingLong(Segment::baseOffset));
     }
 
-    /// Reads all that was not flushed, cuts what is torn, and returns where the log ends.
+    /// Reads all unflushed batches, truncates a torn tail, and returns the log end offset.
     private long recover(long flushed) {
         epochJudge = new EpochJudge(epochs, flushed);
-        readsAll = syncFailed || epochs.isDamaged(); // Epochs are read from records that are whole.
+        readsAll = syncFailed || epochs.isDamaged(); // Rebuilding epochs needs validated batches.
         unindexed = segments.count();
         long end = segments.first().baseOffset();
         for (int i = 0; i < segments.count(); i++) {
             end = Math.max(end, segments.get(i).baseOffset());
-            // One that ends there was flushed while it was written, its indexes perhaps not.
+            // A segment that ends at the recovery point was flushed while active, so its indexes
+            // may not have been.
             if (epochs.isDamaged()
                     || i + 1 == segments.count()
                     || segments.get(i + 1).baseOffset() >= flushed) {
@@ -159,28 +162,28 @@ final class LogOpener {
                     AbortedIndexes.rebuild(
                             segments, unindexed, trusted, producers, context.clock().wallMs());
         }
-        if (forgotten || unindexed < segments.count()) { // A flush looks at the files alone.
+        if (forgotten || unindexed < segments.count()) { // A flush would not sync the directory.
             context.disk().syncDirectory(folder);
         }
         return end;
     }
 
-    /// The same with segment `i` alone. What lies behind a cut goes.
+    /// Recovers the segment at index `i`. If it is truncated, all later segments are deleted.
     private long recover(int i, long flushed) {
         var segment = segments.get(i);
         segmentBytes = segment.sizeBytes();
         var result =
                 segment.recover(
-                        readsAll ? 0 : flushed, // Its indexes are written anew, then.
+                        readsAll ? 0 : flushed, // 0 rebuilds the whole index.
                         config.indexIntervalBytes(),
                         !mayHaveGaps,
                         this::flawOf);
-        context.onRecovered().accept(segmentBytes); // What was not read of it.
+        context.onRecovered().accept(segmentBytes); // The bytes that were skipped.
         if (transactional || segment.files().mayHaveAborted()) {
             unindexed = Math.min(unindexed, i);
         }
         if (i + 1 < segments.count()) {
-            segment.seal(); // Its youngest record may stand behind its last index entry.
+            segment.seal(); // Its largest timestamp may follow its last index entry.
         }
         if (result.cutBytes() > 0 || isGapBehind(i, result, flushed)) {
             report(segment, result, segments.count() - 1 - i);
@@ -188,15 +191,15 @@ final class LogOpener {
                 damage = damageOf(segment, result);
             }
             segments.dropFrom(i + 1, context.clock().wallMs());
-            // Or the next crash brings back what was cut, behind what is appended from now on.
+            // Otherwise the next crash could restore the truncated data after new appends.
             segment.file().force();
             context.disk().syncDirectory(folder);
         }
         return result.nextOffset();
     }
 
-    /// The disk may have kept a later file and lost the end of this one. Compaction leaves such
-    /// gaps on purpose, though only below a recovery point that it has written down.
+    /// Returns true if the end of this segment was lost although a later segment survived.
+    /// Compaction also leaves gaps between segments, but only below a checkpointed recovery point.
     private boolean isGapBehind(int i, SegmentScrub.Result result, long flushed) {
         return i + 1 < segments.count()
                 && !(mayHaveGaps && recoveryPointIsLost)
@@ -216,10 +219,10 @@ final class LogOpener {
                 .addKeyValue("file", segment.file().path())
                 .addKeyValue("position", result.goodBytes())
                 .addKeyValue("cutBytes", result.cutBytes())
-                .addKeyValue("reason", result.flaw() == null ? "the end is lost" : result.flaw())
+                .addKeyValue("reason", result.flaw() == null ? "the end of the segment is missing" : result.flaw())
                 .addKeyValue("nextOffset", result.nextOffset())
                 .addKeyValue("segmentsDropped", segmentsDropped)
-                .log("torn tail cut");
+                .log("truncated torn tail of segment");
     }
 
     private static LogDamage damageOf(Segment segment, SegmentScrub.Result result) {
@@ -228,24 +231,25 @@ final class LogOpener {
                 result.goodBytes(),
                 result.nextOffset(),
                 -1,
-                result.flaw() == null ? "the end is lost" : result.flaw());
+                result.flaw() == null ? "the end of the segment is missing" : result.flaw());
     }
 
     private LogDamage lossAt(long end, long flushed) {
         var file = segments.isEmpty() ? folder : segments.last().file().path();
         int position = segments.isEmpty() ? 0 : segments.last().sizeBytes();
         return new LogDamage(
-                file, position, end, -1, "records below %s were flushed".formatted(flushed));
+                file, position, end, -1, "flushed records below offset %s are missing".formatted(flushed));
     }
 
-    /// Everything below the log start is forgotten, and behind it nothing is left.
+    /// Restarts the log, empty, at the log start offset, because no records at or after it
+    /// survived.
     private long restartAt(long start) {
         LOGGER.atWarn()
                 .addKeyValue("partition", partition)
                 .addKeyValue("logStartOffset", start)
-                .log("records behind the log start are gone, the log goes on from there");
-        // First: a crash that took back their going, and not that of the segments, would leave the
-        // empty log with producers of an earlier time.
+                .log("no records found after the log start offset; restarting the log at that offset");
+        // Delete the snapshots first. If a crash preserved the deletion of the segments but not
+        // theirs, the empty log would have stale producer state.
         producers.clear();
         segments.dropFrom(0, context.clock().wallMs());
         segments.add(start, context.clock().wallMs());

@@ -7,7 +7,7 @@ import io.moldau.log.segment.Segment;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The reading side of one log: from offsets and times to stretches of files.
+/// The read path of one log: translates offsets and timestamps to file ranges.
 final class LogReader {
     private final LogSegments segments;
     private final RecentPositions positions;
@@ -17,10 +17,9 @@ final class LogReader {
         this.positions = positions;
     }
 
-    /// See [PartitionLog#read]; `offset` is within the log.
+    /// See [PartitionLog#read]. The requested offset must be within the log.
     ///
-    /// @param scrubs asked where there should be records and are none, and before records are
-    ///   believed
+    /// @param scrubs validates the batches before they are returned, and handles missing records
     LogRead read(
             LogRead nothing, long limit, int maxBytes, boolean atLeastOneBatch, LogScrubs scrubs) {
         long offset = nothing.startOffset();
@@ -48,12 +47,12 @@ final class LogReader {
         return nothing;
     }
 
-    /// An offset behind what was read, at most `limit` and not far behind.
+    /// Returns an offset slightly past the end of `read`, at most `limit`.
     long boundOf(LogRead read, long limit) {
         int index = segments.floor(read.startOffset());
         var slice = read.slice();
         if (index < 0 || positionIn(segments.get(index), read.startOffset()) != slice.position()) {
-            index++; // It was behind the last batch there.
+            index++; // The start offset is past the last batch of that segment.
         }
         if (index >= segments.count()) {
             return limit;
@@ -63,7 +62,7 @@ final class LogReader {
         return Math.min(limit, bound < 0 ? segments.endOffset(index, limit) : bound);
     }
 
-    /// See [PartitionLog#readWhole]; `offset` is within the log.
+    /// See [PartitionLog#readWhole]. `offset` must be within the log.
     @Nullable WholeBatches readWhole(long offset, long end, int maxBytes, LogScrubs scrubs) {
         for (int i = segments.floor(offset); offset < end && i < segments.count(); i++) {
             var segment = segments.get(i);
@@ -108,8 +107,8 @@ final class LogReader {
         return Optional.empty();
     }
 
-    /// See [PartitionLog#batchStart]; `offset` is below the log's end. Where the records are
-    /// damaged, whoever reads them finds that out.
+    /// See [PartitionLog#batchStart]. `offset` must be below the log end offset. Corruption is
+    /// ignored here; a later read reports it.
     long batchStart(long offset) {
         int index = segments.floor(offset);
         if (index < 0 || offset == segments.get(index).baseOffset()) {
@@ -124,7 +123,7 @@ final class LogReader {
         }
     }
 
-    /// As many batches as fit, and at least one.
+    /// Returns as many whole batches as fit in `maxBytes`, and at least one.
     private WholeBatches cut(Segment segment, long offset, int position, int maxBytes) {
         var batches = segment.batchesFrom(position);
         int length = 0;
@@ -165,7 +164,7 @@ final class LogReader {
         if (segments.endOffset(index, logEndOffset) > limit) {
             return positionIn(segment, limit);
         }
-        if (index == segments.count() - 1) { // Where whoever reads this will ask to go on.
+        if (index == segments.count() - 1) { // The next fetch will start here.
             positions.onRead(logEndOffset, segment.sizeBytes());
         }
         return segment.sizeBytes();

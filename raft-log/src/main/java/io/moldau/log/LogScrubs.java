@@ -7,7 +7,8 @@ import io.moldau.log.segment.SegmentCheck;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Looks whether one log's files hold what was written. Belongs to the partition's own thread.
+/// Detects corruption in the files of one log, during background scrubs and on reads. Confined to
+/// the partition's shard thread.
 final class LogScrubs {
     private final LogContext context;
     private final LogBounds bounds;
@@ -76,7 +77,7 @@ final class LogScrubs {
         var known = epochs.sound(segments).frozen();
         try (var check = judging(segments.get(i).checkNear(offset, end, known))) {
             while (check.nextOffset() <= offset && check.read(maxBytes)) {
-                // The index may lead to where it is still some way.
+                // The index lookup may start well before the offset.
             }
             check.read(maxBytes);
             return check.damage();
@@ -112,17 +113,18 @@ final class LogScrubs {
         }
     }
 
-    /// Records are about to be read by a consumer, which would take an offset that has rotted for
-    /// its position: looks at what no checksum covers. Not behind the recovery point, where those
-    /// read who keep up: that was just written, or checked by recovery.
+    /// Validates the header fields that the CRC does not cover before batches are returned to a
+    /// consumer, which would adopt a corrupt offset as its position. Skips batches at or after the
+    /// recovery point, where caught-up consumers read: those were just written or were validated by
+    /// recovery.
     ///
-    /// @param index of their segment
-    /// @param offset that was asked for
-    /// @param isSearched whether headers led to the position: one that has rotted stops a search
-    ///   for any later offset
-    /// @return how many of the `length` bytes may be given, at least one batch: the damage behind
-    ///   them is met by whoever reads on
-    /// @throws DamagedLogException already the first batch is not what was written
+    /// @param index the index of the segment
+    /// @param offset the fetch offset
+    /// @param isSearched whether the position was found by scanning headers. If so, the first batch
+    ///     is always validated, because a corrupt header can end the search for any later offset.
+    /// @return how many of the `length` bytes may be returned, at least one batch; the next read
+    ///     reports any corruption after them
+    /// @throws DamagedLogException if the first batch is corrupt
     int soundBytes(int index, int position, int length, long offset, boolean isSearched) {
         boolean isFlushed = offset < flushes.recoveryPoint();
         if (!isFlushed && !isSearched) {
@@ -138,7 +140,7 @@ final class LogScrubs {
         var batches = segment.batchesFrom(position);
         long soundEnd = position;
         String flaw = null;
-        // Where the last one belongs may take the one behind it to tell.
+        // Confirming the offsets of the last batch may require the header of the next one.
         while (flaw == null && Math.max(soundEnd, batches.position()) < doubtedEnd) {
             if (!batches.next()) {
                 flaw = batches.flaw() == null ? sequence.flawOfEnd() : batches.flaw();
@@ -155,20 +157,20 @@ final class LogScrubs {
         if (soundEnd > position) {
             return (int) (soundEnd - position);
         }
-        // Where the index led to is not known to be where the damage begins.
+        // The corruption may start before the position that the lookup returned.
         long from = segment.search().offsetNotBehind(offset);
         throw new DamagedLogException(
                 new LogDamage(segment.file().path(), batches.position(), from, -1, flaw));
     }
 
-    /// Somebody looked for the records at `offset`, which should be there, and found none.
+    /// Handles a read that found no records at `offset`, although it is within the log.
     ///
-    /// @throws DamagedLogException they are not gone on purpose
+    /// @throws DamagedLogException unless compaction may have removed the records
     void onMissing(long offset) {
         if (!cleaning.mayHaveGaps()) {
             var segment = segments.get(segments.floor(offset));
             long from = segment.search().offsetNotBehind(offset);
-            var reason = "no way to offset " + offset;
+            var reason = "cannot locate offset " + offset;
             throw new DamagedLogException(
                     new LogDamage(segment.file().path(), 0, from, -1, reason));
         }

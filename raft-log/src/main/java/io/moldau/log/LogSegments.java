@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The segments of one log, in the order of their offsets. The last one is being written.
+/// The segments of one log, ordered by base offset. The last one is the active segment.
 final class LogSegments {
     private final LogContext context;
     private final Path folder;
@@ -22,7 +22,7 @@ final class LogSegments {
         this.backlog = backlog;
     }
 
-    /// What is still to be done about their files.
+    /// Returns the pending operations on the segment files.
     Backlog backlog() {
         return backlog;
     }
@@ -51,7 +51,8 @@ final class LogSegments {
         return segments;
     }
 
-    /// Index of the segment that `offset` falls into; -1 when it lies before the first.
+    /// Returns the index of the segment that contains `offset`, or -1 if it is before the first
+    /// segment.
     int floor(long offset) {
         int low = 0;
         int high = segments.size() - 1;
@@ -69,7 +70,7 @@ final class LogSegments {
         return high;
     }
 
-    /// Where the offsets of segment `index` end.
+    /// Returns the exclusive end offset of the segment at `index`.
     long endOffset(int index, long logEndOffset) {
         return index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : logEndOffset;
     }
@@ -85,7 +86,7 @@ final class LogSegments {
     Segment add(long baseOffset, long nowMs) {
         check(
                 segments.isEmpty() || baseOffset > last().baseOffset(),
-                "a segment from %s on begins at %s",
+                "active segment has base offset %s, cannot add a segment at %s",
                 segments.isEmpty() ? -1 : last().baseOffset(),
                 baseOffset);
         var segment = Segment.create(context.disk(), context.files(), folder, baseOffset, nowMs);
@@ -93,26 +94,26 @@ final class LogSegments {
         return segment;
     }
 
-    /// Gives up the `count` oldest segments. Their files go after the delay; if a crash brings them
-    /// back, so does the next deletion.
+    /// Removes the `count` oldest segments. Their files are deleted at `dueMs`. If a crash restores
+    /// them, the next retention check deletes them again.
     void dropFirst(int count, long dueMs) {
-        check(count < segments.size(), "all %s segments are given up", count);
+        check(count < segments.size(), "cannot delete all %s segments", count);
         var oldest = segments.subList(0, count);
         var dropped = List.copyOf(oldest);
         oldest.clear();
         backlog.add(() -> putAside(dropped, dueMs));
     }
 
-    /// Gives up all segments from `index` on.
+    /// Removes the segment at `index` and all later ones.
     void dropFrom(int index, long dueMs) {
         drop(segments.subList(index, segments.size()), dueMs);
     }
 
-    /// Puts `segment` in the place of `count` others, which are returned.
+    /// Replaces `count` segments with `segment` and returns the replaced segments.
     List<Segment> replace(int first, int count, Segment segment) {
         check(
                 segment.baseOffset() == segments.get(first).baseOffset(),
-                "a segment from %s on takes the place of one from %s on",
+                "segment with base offset %s cannot replace one with base offset %s",
                 segment.baseOffset(),
                 segments.get(first).baseOffset());
         var others = segments.subList(first, first + count);
@@ -127,15 +128,16 @@ final class LogSegments {
         which.clear();
     }
 
-    /// Their files go after the delay.
+    /// Renames the files of the segments and schedules their deletion for `dueMs`.
     void putAside(List<Segment> which, long dueMs) {
         for (var segment : which) {
             segment.files().renameForDeletion().forEach(file -> context.trash().add(file, dueMs));
         }
         var aborted = which.stream().filter(segment -> segment.files().mayHaveAborted()).toList();
         if (!aborted.isEmpty()) {
-            // A crash must not bring the records back without the index, which would show what was
-            // aborted, nor leave the index to a segment that takes the name.
+            // Rename the transaction indexes last, between directory syncs. A crash must neither
+            // restore the records without their index, which would expose aborted records, nor
+            // leave the index to a new segment with the same name.
             context.disk().syncDirectory(folder);
             aborted.forEach(segment ->
                     context.trash().add(segment.files().renameTransactionsForDeletion(), dueMs));

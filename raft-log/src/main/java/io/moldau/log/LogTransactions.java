@@ -3,7 +3,7 @@ package io.moldau.log;
 import io.moldau.log.segment.AbortedTransaction;
 import java.util.List;
 
-/// What one log tells of the transactions in it. Belongs to the partition's own thread.
+/// Queries on the transactions in one log. Confined to the partition's shard thread.
 public final class LogTransactions {
     private final LogSegments segments;
     private final LogReader reader;
@@ -24,10 +24,10 @@ public final class LogTransactions {
         this.context = context;
     }
 
-    /// Those whose records a reader of committed ones must leave out of what was read. There may be
-    /// some among them that begin behind it.
+    /// Returns the aborted transactions that a `read_committed` consumer must filter out of `read`.
+    /// The list may include transactions that start after the records read.
     ///
-    /// @param stableOffset the last stable offset, up to which was read
+    /// @param stableOffset the last stable offset that bounded the read
     public List<AbortedTransaction> abortedIn(LogRead read, long stableOffset) {
         long offset = read.startOffset();
         return read.slice() == null
@@ -35,15 +35,16 @@ public final class LogTransactions {
                 : AbortedIndexes.find(segments, offset, reader.boundOf(read, stableOffset));
     }
 
-    /// The epoch in which the producer has one open here; -1 for none.
+    /// Returns the producer epoch of the producer's open transaction in this partition, or -1 if it
+    /// has none.
     public short openEpochOf(long producerId) {
         return producers
                 .load(segments, bounds.endOffset(), context.clock().wallMs())
                 .openEpoch(producerId);
     }
 
-    /// Producers that have one open here, as far as anybody has asked for producers since the log
-    /// was opened: nothing is read for it.
+    /// Returns the producers that have an open transaction in this partition. Does no I/O, so the
+    /// list is empty if the producer state has not been loaded yet.
     public List<ProducerView> open() {
         var known = producers.loaded();
         return known == null ? List.of() : known.open();

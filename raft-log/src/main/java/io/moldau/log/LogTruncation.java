@@ -5,8 +5,8 @@ import io.moldau.log.segment.LogDamage;
 import io.moldau.log.segment.PooledFile;
 import io.moldau.log.segment.Segment;
 
-/// Takes records away from one log's end, or all of them, so that no crash brings them back.
-/// Belongs to the partition's own thread.
+/// Truncates one log, partially or fully, in such a way that a crash cannot restore the removed
+/// records. Confined to the partition's shard thread.
 final class LogTruncation {
     private final LogContext context;
     private final OpenedLog opened;
@@ -36,15 +36,16 @@ final class LogTruncation {
         this.cleaning = cleaning;
     }
 
-    /// Takes away the records from `offset` on, which is within the log.
+    /// Removes the records at and after `offset`, which must be within the log.
     ///
-    /// @throws DamagedLogException what is before them is not what was written; nothing has changed
+    /// @throws DamagedLogException if the preceding batches are corrupt; the log is unchanged
     void cutAt(long offset, int indexIntervalBytes) {
         segments.backlog().finish();
         int index = segments.floor(offset);
         int position = positionOf(offset, segments.get(index));
         long nowMs = context.clock().wallMs();
-        // Before the files change: after a crash nothing behind the cut may be trusted unread.
+        // Lower the recovery point before the files change, so that recovery validates everything
+        // after the truncation point.
         flushes.onTruncation(offset);
         context.checkpoint().run();
         producers.truncateTo(offset);
@@ -52,14 +53,14 @@ final class LogTruncation {
         segments.get(index).truncateTo(offset, position, indexIntervalBytes);
         bounds.endAt(offset, segments.sizeBytes());
         forgetFrom(offset);
-        // Or a crash brings back what was cut, behind what is appended from now on.
+        // Otherwise a crash could restore the truncated data after new appends.
         segments.get(index).files().toFlush().forEach(PooledFile::force);
         context.disk().syncDirectory(opened.folder());
     }
 
-    /// Where the batch begins that holds `offset`, or all before it ends. No checksum covers where
-    /// a batch says that it begins, and a wrong one leads elsewhere: so each has to go on from the
-    /// one before it.
+    /// Returns the position of the batch that contains `offset`, or the end of the batches before
+    /// it. The CRC does not cover base offsets and a corrupt one would give a wrong position, so
+    /// each batch must start where its predecessor ends.
     private int positionOf(long offset, Segment segment) {
         if (cleaning.mayHaveGaps() || offset <= segment.baseOffset()) {
             return segment.positionOf(offset);
@@ -69,7 +70,7 @@ final class LogTruncation {
         long end = batches.position();
         while (next < offset) {
             if (!batches.next() || batches.baseOffset() != next) {
-                var reason = "no way to offset " + offset;
+                var reason = "cannot locate offset " + offset;
                 throw new DamagedLogException(
                         new LogDamage(segment.file().path(), (int) end, next, -1, reason));
             }
@@ -82,7 +83,7 @@ final class LogTruncation {
         return (int) end;
     }
 
-    /// Takes away everything; the next record gets `offset`.
+    /// Removes all records; the next record gets `offset`.
     void startAfreshAt(long offset) {
         segments.backlog().finish();
         long nowMs = context.clock().wallMs();
@@ -99,7 +100,7 @@ final class LogTruncation {
         epochs.store();
         segments.backlog().finish();
         producers.clear();
-        // Or a crash brings back what was given up, beside what is appended from now on.
+        // Otherwise a crash could restore the deleted files next to new appends.
         context.disk().syncDirectory(opened.folder());
         context.checkpoint().run();
     }

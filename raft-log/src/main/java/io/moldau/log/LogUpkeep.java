@@ -4,8 +4,8 @@ import io.moldau.log.clean.IdleRoll;
 import io.moldau.log.clean.Retention;
 import java.util.ArrayList;
 
-/// What time does to one log: producers are forgotten, segments are closed, segments go. Belongs to
-/// the partition's own thread.
+/// Periodic maintenance of one log: producer expiration, time-based segment rolls and retention.
+/// Confined to the partition's shard thread.
 final class LogUpkeep {
     private final LogBounds bounds;
     private final LogSegments segments;
@@ -15,7 +15,7 @@ final class LogUpkeep {
 
     private LogConfig config;
     private boolean knowsOldEpochs;
-    private long dueMs; // Nothing is due before; 0 after whatever may have changed that.
+    private long dueMs; // The next time that work is due; 0 if it must be recomputed.
 
     LogUpkeep(LogBounds bounds, OpenedLog opened, LogAppender appender) {
         this.bounds = bounds;
@@ -30,7 +30,7 @@ final class LogUpkeep {
         onChange();
     }
 
-    /// Something may be due earlier than was believed.
+    /// Makes the next run recompute when work is due.
     void onChange() {
         dueMs = 0;
     }
@@ -52,7 +52,7 @@ final class LogUpkeep {
         boolean dropped = false;
         if (!segments.isEmpty()) {
             int expired = Math.max(expired(nowMs, highWatermark), countUnneeded());
-            // The log must know where it ends.
+            // Keep one segment: its base offset records the log end offset.
             if (expired == segments.count() || rollDueMs() <= nowMs) {
                 appender.roll(nowMs);
             }
@@ -82,7 +82,8 @@ final class LogUpkeep {
                 .dueMs(active.startedMs(), appender.lastAppendMs());
     }
 
-    /// When the oldest segment may go. In the past while the high watermark holds it.
+    /// Returns when the oldest segment expires. The time is in the past if the high watermark
+    /// blocks its deletion.
     private long expiryMs() {
         var oldest = segments.first();
         return oldest.sizeBytes() == 0
@@ -131,8 +132,8 @@ final class LogUpkeep {
                 Math.min(stableEnd, recoveryPoint));
     }
 
-    /// How many segments hold nothing but records below the log start. A crash may have brought
-    /// them back.
+    /// Returns the number of segments that lie entirely below the log start offset. A crash may
+    /// have restored such segments.
     int countUnneeded() {
         int unneeded = 0;
         while (unneeded + 1 < segments.count()
@@ -142,7 +143,7 @@ final class LogUpkeep {
         return unneeded;
     }
 
-    /// Gives up the oldest segments.
+    /// Deletes the `count` oldest segments.
     void drop(int count, long nowMs) {
         if (count > 0) {
             if (count < segments.count()) {
@@ -155,8 +156,9 @@ final class LogUpkeep {
         }
     }
 
-    /// Not before the old segments are gone, nor up to the log start: a crash may take that back,
-    /// and the records are still there.
+    /// Removes the epochs of deleted segments. Waits until their files are renamed, and stops at
+    /// the first segment instead of the log start offset, because a crash may undo either change
+    /// and expose the records again.
     private void forgetOldEpochs() {
         knowsOldEpochs = !segments.backlog().isEmpty();
         if (!knowsOldEpochs && !segments.isEmpty()) {

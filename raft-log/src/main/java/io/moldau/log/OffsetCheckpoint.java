@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One offset for each partition of a log directory.
+/// A checkpoint file that stores one offset for each partition of a log directory.
 final class OffsetCheckpoint {
     static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     static final String LOG_STARTS = "log-start-offset-checkpoint";
@@ -31,14 +31,15 @@ final class OffsetCheckpoint {
         CheckpointFile.write(disk, file, lines, durable);
     }
 
-    /// What is legible. A missing or damaged checkpoint costs recovery time, nothing else.
+    /// Returns the entries that can be parsed. A missing or corrupt checkpoint only increases the
+    /// recovery time.
     static Map<TopicPartition, Long> read(Disk disk, Path file) {
         var offsets = new HashMap<TopicPartition, Long>();
         var lines = CheckpointFile.read(disk, file);
         if (lines.isEmpty() && disk.exists(file)) {
             LOGGER.atWarn()
                     .addKeyValue("file", file)
-                    .log("checkpoint is damaged, starting without");
+                    .log("ignoring corrupt checkpoint file");
         }
         for (var line : lines.orElse(List.of())) {
             parse(line).ifPresent(entry -> offsets.put(entry.getKey(), entry.getValue()));
@@ -55,9 +56,9 @@ final class OffsetCheckpoint {
                 return Optional.of(Map.entry(partition, offset));
             }
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException _) {
-            // Told below.
+            // Logged below.
         }
-        LOGGER.atWarn().addKeyValue("line", line).log("checkpoint line is illegible");
+        LOGGER.atWarn().addKeyValue("line", line).log("ignoring malformed checkpoint line");
         return Optional.empty();
     }
 }

@@ -3,8 +3,8 @@ package io.moldau.log;
 import java.util.ArrayDeque;
 import java.util.TreeSet;
 
-/// The transactions of one partition that are not decided, or not for all replicas: readers of
-/// committed records stop before the first of them.
+/// The transactions of one partition that are open or whose marker is not yet below the high
+/// watermark. The first of them determines the last stable offset.
 final class OpenTransactions {
     private static final int ENDED_MAX = 1024;
 
@@ -12,7 +12,8 @@ final class OpenTransactions {
 
     private final TreeSet<Long> open = new TreeSet<>();
 
-    /// In the order of their markers. A marker that is not committed may yet be lost.
+    /// Completed transactions, in marker order. A marker above the high watermark may still be
+    /// truncated.
     private final ArrayDeque<Ended> ended = new ArrayDeque<>();
 
     void begin(long firstOffset) {
@@ -21,7 +22,7 @@ final class OpenTransactions {
 
     void end(long firstOffset, long markerOffset) {
         open.remove(firstOffset);
-        if (ended.size() == ENDED_MAX) { // Nobody asked for long.
+        if (ended.size() == ENDED_MAX) { // Merge the two oldest entries to bound memory.
             var oldest = ended.removeFirst();
             var next = ended.removeFirst();
             ended.addFirst(
@@ -32,13 +33,13 @@ final class OpenTransactions {
         ended.addLast(new Ended(firstOffset, markerOffset));
     }
 
-    /// Below it every transaction has its marker; `otherwise` when none is open.
+    /// Returns the first offset of the oldest open transaction, or `otherwise` if none is open.
     long firstOpen(long otherwise) {
         return open.isEmpty() ? otherwise : open.first();
     }
 
-    /// Below it every transaction has its marker, and the marker is committed; [Long#MAX_VALUE]
-    /// when that is so for all of them.
+    /// Returns the first offset of the oldest transaction that has no marker below the high
+    /// watermark, or [Long#MAX_VALUE] if there is none.
     long firstUnstable(long highWatermark) {
         while (!ended.isEmpty() && ended.getFirst().markerOffset() < highWatermark) {
             ended.removeFirst();

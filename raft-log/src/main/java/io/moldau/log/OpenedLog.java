@@ -6,12 +6,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// What was found in a partition's folder, recovered where needed.
+/// The state loaded from a partition directory, after any recovery.
 ///
-/// @param clean whether everything was durable already, names included
-/// @param damage of what had been flushed or committed, and is gone; null when there is none
-/// @param illegible records that were flushed, cannot be read, and are still there; null when
-///   recovery met none
+/// @param clean whether all files and directory entries were already durable
+/// @param damage the loss of flushed or committed records; null if there is none
+/// @param illegible flushed records that are unreadable but still in the log; null if recovery
+///     found none
 record OpenedLog(
         TopicPartition partition,
         Uuid topicId,
@@ -25,8 +25,8 @@ record OpenedLog(
         @Nullable LogDamage damage,
         @Nullable LogDamage illegible,
         boolean clean) {
-    /// The same, which should have all records below `committed`: the end of a process takes none
-    /// of them away, so that whatever is missing was damaged.
+    /// Returns this state, marked as corrupt if the log ends before `committed`. A process kill
+    /// does not lose records, so missing ones indicate corruption.
     OpenedLog having(long committed) {
         if (damage != null || logEndOffset >= committed) {
             return this;
@@ -37,7 +37,7 @@ record OpenedLog(
                         segments.isEmpty() ? 0 : segments.last().sizeBytes(),
                         logEndOffset,
                         -1,
-                        "records below %s were committed".formatted(committed));
+                        "committed records below offset %s are missing".formatted(committed));
         return new OpenedLog(
                 partition,
                 topicId,

@@ -15,8 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The folders of one log directory: whose they are, how they are made and how they are put aside.
-/// Any thread.
+/// Lists, creates and renames the partition directories of one log directory. Thread-safe.
 final class PartitionFolders {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionFolders.class);
 
@@ -31,11 +30,10 @@ final class PartitionFolders {
     private final DirectoryCheckpoints checkpoints;
     private final Runnable checkpoint;
 
-    /// Partitions whose folder went aside, while a checkpoint on the disk may still have their
-    /// offsets.
+    /// Partitions whose directory was renamed but whose offsets may still be in a checkpoint file.
     private final Set<TopicPartition> putAside = ConcurrentHashMap.newKeySet();
 
-    /// An earlier process may have left names that are not durable.
+    /// Starts at 1, because an earlier process may have left unsynced directory entries.
     private final AtomicLong made = new AtomicLong(1);
 
     private final Set<Path> strays = ConcurrentHashMap.newKeySet();
@@ -64,7 +62,8 @@ final class PartitionFolders {
         return names;
     }
 
-    /// A name such as `backup-2024` does not make a directory a partition's.
+    /// Returns true if the directory has a topic id or a segment. A name such as `backup-2024`
+    /// alone does not make it a partition directory.
     private boolean isLog(LogName name) {
         return !name.topicId().equals(Uuid.ZERO_UUID)
                 || disk.list(of(name.partition())).stream()
@@ -101,10 +100,10 @@ final class PartitionFolders {
         return root.resolve(FolderName.of(partition));
     }
 
-    /// The partition's folder, made if it is not there, or is another topic's.
+    /// Returns the partition's directory, creating it if it is missing or belongs to another topic.
     ///
-    /// Its topic id is not durable before the first flush: ten thousand partitions are made without
-    /// one wait for the disk.
+    /// The topic id is not durable until the first flush, so that creating ten thousand partitions
+    /// needs no fsync.
     Path make(TopicPartition partition, Uuid topicId) {
         var folder = of(partition);
         if (disk.exists(folder)) {
@@ -116,7 +115,7 @@ final class PartitionFolders {
                 LOGGER.atError()
                         .addKeyValue("folder", folder)
                         .addKeyValue("topicId", topicId)
-                        .log("topic id is damaged, the name has to do");
+                        .log("partition.metadata is corrupt; matching the topic by name");
                 PartitionMetadata.write(disk, folder, topicId, true);
                 return folder;
             }
@@ -129,13 +128,14 @@ final class PartitionFolders {
         return folder;
     }
 
-    /// Whether the partition's folder is there, and this topic's.
+    /// Returns true if the partition's directory exists and has this topic id.
     boolean isOf(TopicPartition partition, Uuid topicId) {
         var folder = of(partition);
         return disk.exists(folder) && PartitionMetadata.read(disk, folder).equals(topicId);
     }
 
-    /// Bytes of the segments that may hold records that were not flushed, by names and sizes alone.
+    /// Returns the size of the segments that may hold unflushed records, using only file names and
+    /// sizes.
     long unflushedBytes(TopicPartition partition) {
         var folder = of(partition);
         var bases = new TreeMap<Long, String>();
@@ -156,14 +156,15 @@ final class PartitionFolders {
         return bytes;
     }
 
-    /// Whether something of the partition's records was flushed, and its topic id along with it. An
-    /// id that is illegible and was not, the machine's end has taken back; whose the records are
-    /// nobody knows then, and no flush has promised to keep them.
+    /// Returns true if some of the partition's records were flushed, and therefore its topic id
+    /// too. Otherwise an unreadable id was lost in a machine crash: the topic of the records is
+    /// unknown, and no flush guaranteed their durability.
     private boolean wasFlushed(TopicPartition partition) {
         return checkpoints.recoveryPoint(partition).orElse(0) > 0;
     }
 
-    /// Clears the name for the partition of another topic. Records are put aside, not removed.
+    /// Frees the directory name for a partition of another topic. A directory with records is
+    /// marked as stray, not deleted.
     private void giveUp(TopicPartition partition, Uuid found) {
         if (!found.equals(Uuid.ZERO_UUID)) {
             setAside(partition, "it belongs to another topic of the same name");
@@ -174,8 +175,8 @@ final class PartitionFolders {
         }
     }
 
-    /// Whether the directory holds only what an interrupted creation leaves: no records, and no
-    /// files other than a log's.
+    /// Returns true if the directory holds only what an interrupted creation leaves: no records,
+    /// and no files other than a log's.
     private boolean isEmptyLog(Path folder) {
         return disk.list(folder).stream()
                 .allMatch(name ->
@@ -184,8 +185,8 @@ final class PartitionFolders {
                                         || disk.size(folder.resolve(name)) == 0));
     }
 
-    /// What was checkpointed of another log of the same name is none of the new one's, neither now
-    /// nor after a crash: it would begin where that one had begun, and be trusted as far.
+    /// Durably removes the checkpointed offsets of a previous log with the same name. Otherwise the
+    /// new log would inherit its log start offset and recovery point, now or after a crash.
     private synchronized void forgetFormer(TopicPartition partition) {
         if (checkpoints.forget(partition) || putAside.contains(partition)) {
             putAside.add(partition);
@@ -193,9 +194,9 @@ final class PartitionFolders {
         }
     }
 
-    /// Gives the partition's folder another name, which is returned.
+    /// Renames the partition's directory and returns the new path.
     ///
-    /// @param suffix of [FolderName]: what is to become of it
+    /// @param suffix a [FolderName] suffix, which marks the directory as deleted or stray
     Path putAside(TopicPartition partition, String suffix) {
         checkpoints.forget(partition);
         putAside.add(partition);
@@ -204,22 +205,22 @@ final class PartitionFolders {
         return aside;
     }
 
-    /// Whether a checkpoint on the disk may still know of folders that went aside.
+    /// Returns true if a checkpoint file may still list renamed directories.
     boolean hasGone() {
         return !putAside.isEmpty();
     }
 
-    /// Those of which a checkpoint on the disk may still know.
+    /// Returns the partitions that were renamed but may still be listed in a checkpoint file.
     List<TopicPartition> gone() {
         return List.copyOf(putAside);
     }
 
-    /// The checkpoints were written without them.
+    /// Records that the checkpoints were written without these partitions.
     void onForgotten(List<TopicPartition> gone) {
         gone.forEach(putAside::remove);
     }
 
-    /// Makes the names of new folders durable: one wait for all that were made until now.
+    /// Makes the entries of all partition directories created so far durable, with one fsync.
     void sync() {
         long until = made.get();
         synchronized (made) {

@@ -15,9 +15,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.jspecify.annotations.Nullable;
 
-/// The log of one partition. Called by the partition's own thread and no other, except where said.
+/// The log of one partition. Confined to the partition's shard thread, unless a method states
+/// otherwise.
 ///
-/// An idle log holds no descriptor and nothing of its indexes, epochs or producers in memory.
+/// An idle log holds no file descriptors, and keeps no indexes, epochs or producer state in memory.
 public final class PartitionLog {
     private final LogContext context;
     private final TopicPartition partition;
@@ -88,38 +89,39 @@ public final class PartitionLog {
         return segments.backlog();
     }
 
-    /// Appends what the buffer holds from its position to its limit, and gives the records their
-    /// offsets. Base offset and leader epoch are stamped into the buffer itself; its position and
-    /// limit stay as they are.
+    /// Appends the buffer's remaining bytes and assigns offsets to the records. The base offset and
+    /// leader epoch are written into the buffer; its position and limit do not change.
     ///
-    /// When this returns the records are readable but not yet durable: only a flush survives the
-    /// machine's crash (a process that dies loses nothing).
+    /// On return the records are readable but not durable: they survive a process kill, but survive
+    /// a machine crash only after a flush.
     ///
-    /// @param records direct or heap
-    /// @param leaderEpoch of the accepting leader; never lower than the last appended one
-    /// @throws UncheckedIOException the disk refused; nothing was appended
+    /// @param records a direct or heap buffer
+    /// @param leaderEpoch the epoch of the current leader; never lower than that of the previous
+    ///     append
+    /// @throws UncheckedIOException if the write fails; nothing was appended
     public AppendResult append(ByteBuffer records, AppendMode mode, int leaderEpoch, long nowMs) {
         checkWritable();
         upkeep.onChange();
         return appender.append(records, mode, leaderEpoch, nowMs);
     }
 
-    /// Appends the control record that ends a producer's transaction here, as its coordinator asks.
-    /// Where the producer has none, only its epoch is taken note of.
+    /// Appends the control record that ends a producer's transaction in this partition. If the
+    /// producer has no open transaction, the marker only updates its epoch.
     ///
-    /// @throws UncheckedIOException the disk refused
+    /// @throws UncheckedIOException if the write fails
     public AppendResult appendMarker(EndMarker marker, int leaderEpoch, long nowMs) {
         checkWritable();
         upkeep.onChange();
         return appender.appendMarker(marker, leaderEpoch, nowMs);
     }
 
-    /// At most `maxBytes` from the batch on that holds `offset`, never beyond `maxOffset`, all from
-    /// one segment. The last batch may be cut; if not even the first one fits, nothing is returned.
+    /// Reads at most `maxBytes` from one segment, starting with the batch that contains `offset`
+    /// and ending before `maxOffset`. The last batch may be partial. If the first batch does not
+    /// fit, nothing is returned.
     ///
-    /// @param atLeastOneBatch the first batch is returned whole even if it alone exceeds `maxBytes`
-    /// @throws OffsetOutOfRangeException outside start..end
-    /// @throws UncheckedIOException the disk refused, or what it holds is damaged
+    /// @param atLeastOneBatch whether to return the whole first batch even if it exceeds `maxBytes`
+    /// @throws OffsetOutOfRangeException if `offset` is outside the log
+    /// @throws UncheckedIOException if the read fails or the records are corrupt
     public LogRead read(long offset, long maxOffset, int maxBytes, boolean atLeastOneBatch) {
         long end = bounds.endOffset();
         checkWithin(offset);
@@ -127,13 +129,13 @@ public final class PartitionLog {
         return reader.read(nothing, Math.min(maxOffset, end), maxBytes, atLeastOneBatch, scrubs);
     }
 
-    /// At most `maxBytes` of whole batches from the one on that holds `offset`, all from one
-    /// segment; one batch if already that is larger. Null at the log's end, and where compaction
-    /// has left nothing before it. Whoever copies the log gets the batch that the log start lies in
-    /// from its beginning on.
+    /// Reads at most `maxBytes` of whole batches from one segment, starting with the batch that
+    /// contains `offset`; always at least one batch. Returns null at the log end offset, or if
+    /// compaction left no records before it. A follower may read the whole batch that contains the
+    /// log start offset.
     ///
-    /// @throws OffsetOutOfRangeException outside start..end
-    /// @throws UncheckedIOException the disk refused, or what it holds is damaged
+    /// @throws OffsetOutOfRangeException if `offset` is outside the log
+    /// @throws UncheckedIOException if the read fails or the records are corrupt
     public @Nullable WholeBatches readWhole(long offset, int maxBytes) {
         if (isForgotten(offset)) {
             throw outside(offset);
@@ -141,15 +143,15 @@ public final class PartitionLog {
         return reader.readWhole(offset, bounds.endOffset(), maxBytes, scrubs);
     }
 
-    /// The first record from `offset` on and below `end` that a reader would get, with its time or
-    /// that of its batch's first: markers of transactions are none, and compaction may have left
-    /// nothing.
+    /// Returns the first record at or after `offset` and below `end` that a consumer would receive,
+    /// with the first timestamp of its batch. Skips transaction markers and offsets removed by
+    /// compaction.
     public Optional<TimestampOffset> nextRecord(long offset, long end) {
         return reader.nextRecord(offset, Math.min(end, bounds.endOffset()));
     }
 
-    /// Where readers of committed records stop: below it, no transaction is open, and none has
-    /// ended by a marker that is not committed. At most `highWatermark`.
+    /// Returns the last stable offset, at most `highWatermark`. Every transaction that starts below
+    /// it has a marker below the high watermark.
     public long lastStableOffset(long highWatermark) {
         if (segments.isEmpty()) {
             return highWatermark;
@@ -168,42 +170,44 @@ public final class PartitionLog {
         }
     }
 
-    /// Whether not even a batch with records that are left holds it.
+    /// Returns true if `offset` is before the batch that contains the log start offset.
     private boolean isForgotten(long offset) {
         return offset < bounds.startOffset() && offset < batchStart(bounds.startOffset());
     }
 
     private OffsetOutOfRangeException outside(long offset) {
         return new OffsetOutOfRangeException(
-                "offset %s of %s is outside %s to %s"
+                "offset %s of %s is outside the range %s to %s"
                         .formatted(offset, partition, bounds.startOffset(), bounds.endOffset()));
     }
 
-    /// Where the batch begins that holds `offset`; `offset` itself where none does. Deleted records
-    /// stay in the files as long as one of their batch does, so the log start may lie within one.
+    /// Returns the base offset of the batch that contains `offset`, or `offset` if no batch does.
+    /// The log start offset may be inside a batch, because a batch stays on disk until all of its
+    /// records are deleted.
     public long batchStart(long offset) {
         return offset >= bounds.endOffset() ? offset : reader.batchStart(offset);
     }
 
-    /// The last one that was noted, by an earlier process too; never beyond the log's end. Any
-    /// thread.
+    /// Returns the last recorded high watermark, which may come from the checkpoint, capped at the
+    /// log end offset. Thread-safe.
     public long highWatermark() {
         return Math.min(highWatermark, bounds.endOffset());
     }
 
-    /// Keeps the high watermark in the directory's next checkpoint. What it means is the
-    /// partition's business.
+    /// Records the high watermark for the directory's next checkpoint. The log does not interpret
+    /// it.
     public void noteHighWatermark(long offset) {
         highWatermark = offset;
     }
 
-    /// Recovery has cut away records below `offset` that count elsewhere as being here.
+    /// Records that recovery lost records below `offset` that the cluster still assumes this
+    /// replica has.
     void lack(long offset) {
         lackedUpTo = offset;
     }
 
-    /// Nobody counts on what recovery has cut away any more: the cluster knows. Until then each
-    /// process that opens the log finds the same [#damageAtOpening()].
+    /// Clears the recorded data loss after the cluster has learned of it. Until then, every process
+    /// that opens the log reports the same [#damageAtOpening()].
     public void onLossKnown() {
         if (lackedUpTo > 0) {
             lackedUpTo = 0;
@@ -211,26 +215,26 @@ public final class PartitionLog {
         }
     }
 
-    /// Whether no other replica can send again what is damaged here. Then the log goes on without
-    /// what damaged records told of their producers; otherwise it refuses, for another had better
-    /// lead.
+    /// Sets whether this replica is the only copy of its records. If so, the log continues without
+    /// the producer state of corrupt records. Otherwise loading that state fails, so that another
+    /// replica becomes the leader.
     public void standAlone(boolean alone) {
         producers.standAlone(alone);
     }
 
-    /// Below it records are missing that count elsewhere as being here; 0 when none are. Any
-    /// thread.
+    /// Returns the end offset of lost records that the cluster still assumes this replica has, or 0
+    /// if there are none. Thread-safe.
     long lackedUpTo() {
         return lackedUpTo;
     }
 
-    /// Any thread.
+    /// Thread-safe.
     public long logStartOffset() {
         return bounds.startOffset();
     }
 
-    /// The log start as far as the disk keeps it: no record comes back from below it, whatever
-    /// happens. Follows [#logStartOffset()] with each checkpoint of the directory. Any thread.
+    /// Returns the checkpointed log start offset. No crash can restore records below it. It
+    /// advances to [#logStartOffset()] with each checkpoint of the directory. Thread-safe.
     public long durableStartOffset() {
         return bounds.durableStartOffset();
     }
@@ -239,48 +243,48 @@ public final class PartitionLog {
         bounds.onStartStored(offset);
     }
 
-    /// The next offset to be given. Any thread.
+    /// Returns the next offset to be assigned. Thread-safe.
     public long logEndOffset() {
         return bounds.endOffset();
     }
 
-    /// Bytes of records on disk. Any thread.
+    /// Returns the total size of the segment files. Thread-safe.
     public long sizeBytes() {
         return bounds.sizeBytes();
     }
 
-    /// Offsets below this are durable. Any thread.
+    /// Returns the offset below which all records are durable. Thread-safe.
     public long recoveryPoint() {
         return flushes.recoveryPoint();
     }
 
-    /// The epoch of the last append or [#startEpoch]; -1 for an empty log.
+    /// Returns the epoch of the last append or [#startEpoch], or -1 for an empty log.
     public int latestEpoch() {
         return epochs.sound(segments).latest();
     }
 
-    /// A new leader takes over: its epoch begins at the log's end, before anything is appended in
-    /// it.
+    /// Starts a new leader epoch at the log end offset, before any record is appended in it.
     public void startEpoch(int epoch) {
         epochs.sound(segments).assign(epoch, bounds.endOffset());
     }
 
-    /// The cluster has come to epoch `newest`: nobody has written in a later one, and epochs never
-    /// fall. Where the log says otherwise a bit has flipped that no checksum covers. What cannot be
-    /// is forgotten, so that the log takes records again.
+    /// Removes leader epochs later than `newest`, the partition's current epoch, so that the log
+    /// accepts appends again. No leader has written in a later epoch and epochs never decrease, so
+    /// a violation of either rule is corruption in a field that the CRC does not cover.
     ///
-    /// @return from where on epochs cannot be trusted; null when all can
+    /// @return the corruption, starting at the first offset whose epoch is suspect; null if there
+    ///     is none
     public @Nullable LogDamage mendEpochs(int newest) {
         long from = epochs.sound(segments).mend(newest);
-        return from < 0 ? null : new LogDamage(folder, 0, from, -1, "impossible leader epochs");
+        return from < 0 ? null : new LogDamage(folder, 0, from, -1, "invalid leader epochs");
     }
 
     public EpochEnd endOffsetFor(int epoch) {
         return epochs.sound(segments).endOffsetFor(epoch, bounds.endOffset());
     }
 
-    /// The same for whoever sees no records below the log start, while a leader is in epoch
-    /// `present`.
+    /// Like [#endOffsetFor], for clients, which cannot see records below the log start offset.
+    /// `present` is the current leader epoch.
     public EpochEnd visibleEndFor(int epoch, int present) {
         return epochs.sound(segments).visibleEndFor(epoch, present, bounds);
     }
@@ -289,12 +293,12 @@ public final class PartitionLog {
         return epochs.sound(segments).epochOf(offset);
     }
 
-    /// The first record that is not older than `timestampMs`.
+    /// Returns the first record whose timestamp is at least `timestampMs`.
     public Optional<TimestampOffset> offsetForTimestamp(long timestampMs) {
         return reader.offsetForTimestamp(timestampMs, bounds.startOffset());
     }
 
-    /// The first of the records with the largest time stamp.
+    /// Returns the first record with the largest timestamp.
     public Optional<TimestampOffset> maxTimestamp() {
         return reader.maxTimestamp(bounds.startOffset());
     }
@@ -307,8 +311,8 @@ public final class PartitionLog {
         return producers.load(segments, bounds.endOffset(), nowMs);
     }
 
-    /// Forgets the records below `offset` and drops the segments that hold nothing else. Survives a
-    /// crash up to [#durableStartOffset()].
+    /// Advances the log start offset and deletes the segments that lie entirely below it. The
+    /// change survives a crash only up to [#durableStartOffset()].
     public void advanceLogStart(long offset) {
         checkWritable();
         if (offset <= bounds.startOffset()) {
@@ -318,29 +322,30 @@ public final class PartitionLog {
         upkeep.drop(upkeep.countUnneeded(), context.clock().wallMs());
     }
 
-    /// What time brings: silent producers expire, a segment that has grown long enough is closed
-    /// even if nobody writes, and retention by time and size takes segments away, below
-    /// `highWatermark` only. Returns whether segments went.
+    /// Expires idle producers, rolls the active segment if it is too old, even without appends, and
+    /// applies time and size retention below `highWatermark`. Returns true if segments were
+    /// deleted.
     ///
-    /// Before something can have become due this is one comparison, so a thousand idle logs may be
-    /// asked as often as one likes.
+    /// If nothing is due, this costs one comparison, so it can be called frequently on thousands of
+    /// idle logs.
     public boolean maintain(long nowMs, long highWatermark) {
         return !closed && upkeep.run(nowMs, highWatermark);
     }
 
-    /// What the log consists of, for those who explain it.
+    /// Returns a snapshot of the segments and the compaction state.
     ///
     /// @param stableEnd the last stable offset
     public LogFacts facts(long nowMs, long stableEnd) {
         return upkeep.facts(nowMs, stableEnd, cleaning, recoveryPoint());
     }
 
-    /// Where to cut so that `damage` is gone. Reads the headers of its segment.
+    /// Returns the offset to truncate to in order to remove `damage`. Reads the batch headers of
+    /// the affected segment.
     public long soundEndBefore(LogDamage damage) {
         return scrubs.soundEndBefore(damage);
     }
 
-    /// Takes away the records from `offset` on.
+    /// Removes the records at and after `offset`.
     public void truncateTo(long offset) {
         checkWritable();
         if (offset < bounds.startOffset()) {
@@ -351,14 +356,14 @@ public final class PartitionLog {
         }
     }
 
-    /// Takes away everything; the next record gets `offset`.
+    /// Removes all records; the next record gets `offset`.
     public void truncateFullyAndStartAt(long offset) {
         checkWritable();
         truncation.startAfreshAt(offset);
         upkeep.onChange();
     }
 
-    /// Compaction's side of this log.
+    /// Returns the compaction state of this log.
     public LogCleaning cleaning() {
         return cleaning;
     }
@@ -378,27 +383,27 @@ public final class PartitionLog {
         return bounds.endOffset() - flushes.recoveryPoint();
     }
 
-    /// Whether `flush.messages` or `flush.ms` asks for a flush, or recovery would have much to
-    /// read: of a segment that was closed and is not yet durable, or of one that has grown. False
-    /// while one is under way.
+    /// Returns true if `flush.messages` or `flush.ms` requires a flush, or if recovery would be
+    /// slow because a rolled segment or many bytes are unflushed. Returns false while a flush is in
+    /// progress.
     public boolean flushDue(long nowMs) {
         return flushes.isDue(config, segments, unflushedRecords(), nowMs);
     }
 
-    /// Begins a flush of all that is appended by now.
+    /// Begins a flush of all records appended so far.
     public FlushTicket beginFlush() {
         appender.storeAborted();
         return flushes.begin(segments, bounds.endOffset(), epochs.takeUnsynced());
     }
 
-    /// Ends a flush whose [FlushTicket#sync()] returned. Returns the offset below which all is
-    /// durable.
+    /// Completes a flush after [FlushTicket#sync()] has returned. Returns the new recovery point.
     public long completeFlush(FlushTicket ticket) {
         return flushes.complete(
                 (FlushState.Ticket) ticket, bounds.endOffset(), context.clock().wallMs());
     }
 
-    /// Ends a flush that could not begin, for want of descriptors: another one is to be tried.
+    /// Cancels a flush that could not start because no file descriptor was available. The caller
+    /// should retry.
     public void cancelFlush(FlushTicket ticket) {
         var cancelled = (FlushState.Ticket) ticket;
         flushes.cancel(cancelled);
@@ -407,69 +412,70 @@ public final class PartitionLog {
         }
     }
 
-    /// Makes all that is appended durable, here and now. Blocks on the disk.
+    /// Flushes all appended records synchronously.
     public void flush() {
         var ticket = beginFlush();
         ticket.sync();
         completeFlush(ticket);
     }
 
-    /// Begins to read a segment through: the first one that is closed, durable, and ends behind
-    /// `offset`. Null when there is none.
+    /// Begins a scrub of the first closed and flushed segment that ends after `offset`. Returns
+    /// null if there is none.
     public @Nullable ScrubTicket beginScrub(long offset) {
         checkWritable();
         return scrubs.begin(offset);
     }
 
-    /// The same for the durable part of the last segment, which is not closed yet. Null when there
-    /// is none, or when `offset` says that it was read already.
+    /// Begins a scrub of the flushed part of the active segment. Returns null if there is none, or
+    /// if `offset` shows that it was already scrubbed.
     public @Nullable ScrubTicket beginTailScrub(long offset) {
         checkWritable();
         return scrubs.beginTail(offset);
     }
 
-    /// Ends a scrub. Returns the damage it found and could not mend; null when there is none, or
-    /// when what it read is no longer part of the log.
+    /// Completes a scrub. Returns the corruption that it found and could not repair, or null if
+    /// there is none or the scrubbed data is no longer part of the log.
     public @Nullable LogDamage completeScrub(ScrubTicket ticket) {
         return scrubs.complete(ticket);
     }
 
-    /// What is wrong with the records at `offset`, which somebody could not make sense of; null
-    /// when nothing is. Reads them here and now, durable or not: about `maxBytes` from shortly
-    /// before the offset on.
+    /// Checks the records at `offset` after a reader failed to process them. Synchronously reads
+    /// about `maxBytes`, flushed or not, starting shortly before the offset. Returns the
+    /// corruption, or null if there is none.
     public @Nullable LogDamage damageNear(long offset, int maxBytes) {
         checkWritable();
         return isForgotten(offset) ? null : scrubs.damageNear(offset, maxBytes);
     }
 
-    /// Looks at what was read from the files for somebody who will believe it: at what no checksum
-    /// covers.
+    /// Validates the header fields that the CRC does not cover, before batches are sent to a
+    /// follower.
     ///
     /// @param read the bytes of `batches`, from position to limit
-    /// @param offset that was asked for
-    /// @throws DamagedLogException they are not what was written
+    /// @param offset the requested offset
+    /// @throws DamagedLogException if the batches are corrupt
     public void checkRead(ByteBuffer read, WholeBatches batches, long offset) {
         scrubs.checkRead(read, batches, offset);
     }
 
-    /// For whoever copies a log of which some is damaged, and nobody else has it.
+    /// Returns a reader for replicating this log when it is corrupt and no other replica has the
+    /// records.
     public Remains remains() {
         return new Remains(segments, bounds, epochs, cleaning.mayHaveGaps());
     }
 
-    /// What recovery found damaged when the log was opened, and cut, though it had been flushed.
-    /// Null when there was nothing. Any thread.
+    /// Returns the corruption for which recovery truncated flushed records when the log was loaded,
+    /// or null if there was none. Thread-safe.
     public @Nullable LogDamage damageAtOpening() {
         return damageAtOpening;
     }
 
-    /// Records that recovery could not read and has left: they had been flushed, and what they told
-    /// of their transactions is not known. Null when there were none. Any thread.
+    /// Returns the flushed records that recovery could not read and left in place, or null if there
+    /// were none. Their transactions are unknown. Thread-safe.
     public @Nullable LogDamage illegibleAtOpening() {
         return illegibleAtOpening;
     }
 
-    /// Flushes and lets go of everything; nothing may be called afterwards.
+    /// Flushes the log and releases its resources. The log must not be used afterwards.
     public void close() {
         if (closed) {
             return;
@@ -482,7 +488,7 @@ public final class PartitionLog {
         }
         epochs.store();
         if (flushes.isUnderWay()) {
-            epochs.sound(segments).rewrite(); // An illegible one must not become an empty one.
+            epochs.sound(segments).rewrite(); // Do not replace a corrupt file with an empty one.
         }
         backlog().finish();
         if (flushes.onClose(segments) || unflushedRecords() > 0 || epochs.isUnsynced()) {
@@ -491,8 +497,8 @@ public final class PartitionLog {
         release();
     }
 
-    /// Lets go of everything as it is. The folder is about to go, or the process. Returns the files
-    /// with records, which somebody may be reading still.
+    /// Releases all resources without flushing, because the directory is being deleted or the
+    /// process is exiting. Returns the segment files, which may still be in use by readers.
     List<PooledFile> release() {
         closed = true;
         cleaning.close();
@@ -501,13 +507,13 @@ public final class PartitionLog {
         return segments.all().stream().map(segment -> segment.files().abandon()).toList();
     }
 
-    /// Why a flush failed; null when none has.
+    /// Returns the cause of a failed flush, or null if none has failed.
     @Nullable UncheckedIOException syncFailure() {
         return flushes.failure();
     }
 
     private void checkWritable() {
-        if (closed) { // By whoever closes the directory, while somebody was still at it.
+        if (closed) { // The directory was closed while the log was still in use.
             throw new IllegalStateException("log of %s is closed".formatted(partition));
         }
         var failure = flushes.failure();

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.apache.kafka.common.Uuid;
 
-/// The file that ties a partition's folder to a topic id.
+/// The `partition.metadata` file, which stores the topic id of a partition directory.
 ///
 /// ```
 /// version: 0
@@ -22,14 +22,14 @@ final class PartitionMetadata {
         write(disk, folder, topicId, false);
     }
 
-    /// @param durable see [AtomicFile#replace]; without it the first flush is to see to that
+    /// @param durable see [AtomicFile#replace]; if false, the first flush fsyncs the file
     static void write(Disk disk, Path folder, Uuid topicId, boolean durable) {
         var text = "version: 0\n" + TOPIC_ID + ' ' + topicId + '\n';
         var bytes = StandardCharsets.UTF_8.encode(text);
         AtomicFile.replace(disk, folder.resolve(FILE), bytes, durable);
     }
 
-    /// [Uuid#ZERO_UUID] when the file is missing or illegible.
+    /// Returns the topic id, or [Uuid#ZERO_UUID] if the file is missing or corrupt.
     static Uuid read(Disk disk, Path folder) {
         var id = idIn(disk, folder.resolve(FILE));
         return id.equals(Uuid.ZERO_UUID) ? idIn(disk, folder.resolve(SyncFailure.FILE)) : id;

@@ -3,12 +3,12 @@ package io.moldau.log;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Where in the files a few recently seen offsets are, so that whoever reads on from there need not
-/// search.
+/// Caches the file positions of a few recent offsets, so that sequential reads need no index
+/// lookup.
 final class PositionHints {
     private static final int HINTS_MAX = 16;
 
-    private long @Nullable [] offsets; // Once there is a hint: most logs of a large node are idle.
+    private long @Nullable [] offsets; // Allocated lazily: most logs of a large node are idle.
     private int[] positions;
     private int next;
 
@@ -23,7 +23,7 @@ final class PositionHints {
         next = (next + 1) % HINTS_MAX;
     }
 
-    /// -1 when the offset is not among them.
+    /// Returns the position of the offset, or -1 if it is not cached.
     int find(long offset) {
         for (int i = 0; offsets != null && i < HINTS_MAX; i++) {
             if (offsets[i] == offset) {

@@ -1,11 +1,11 @@
 package io.moldau.log;
 
-/// What is remembered of one idempotent producer: its epoch and its last ten batches.
+/// The state of one idempotent producer: its epoch and its last ten batches.
 final class ProducerEntry {
-    /// As many as a client has on their way at once, so that any of them may be sent again: five to
-    /// each node. When the leader changes it may send five to the next one before it hears that
-    /// those to the last one must be repeated; with five remembered, as Kafka has it, the first
-    /// would be out of order for ever.
+    /// The number of batches that a client can have in flight, any of which it may retry. The limit
+    /// is five per node, but after a leader change the client may send five to the new leader
+    /// before it learns that it must retry the five sent to the old one. With only five retained,
+    /// as in Kafka, the first retry would be rejected as out of order forever.
     static final int BATCHES_MAX = 10;
 
     final long producerId;
@@ -14,10 +14,11 @@ final class ProducerEntry {
     long currentTxnFirstOffset = -1;
     long lastSeenMs;
 
-    /// Of its last batch or marker; -1 for none.
+    /// The timestamp of the last batch or marker; -1 if there is none.
     long lastTimestampMs = -1;
 
-    /// Only a marker is known of this epoch, and batches may have been before it.
+    /// True if only a marker is known for this epoch. Batches may have preceded it, so any sequence
+    /// number is accepted next.
     boolean beginsAnywhere;
 
     private int count;
@@ -36,7 +37,7 @@ final class ProducerEntry {
         return count;
     }
 
-    /// The batch before which `age` newer ones came; 0 is the last one. For the accessors below.
+    /// Returns the array index of a batch. `age` is the number of newer batches; 0 is the latest.
     private int slot(int age) {
         return Math.floorMod(newest - age, BATCHES_MAX);
     }
@@ -61,7 +62,7 @@ final class ProducerEntry {
         return timestamps[slot(age)];
     }
 
-    /// The newest batch's last sequence, -1 when no batch is remembered.
+    /// Returns the last sequence number of the latest batch, or -1 if no batch is retained.
     int lastSequence() {
         return count == 0 ? -1 : lastSequence(0);
     }
@@ -77,7 +78,7 @@ final class ProducerEntry {
         lastTimestampMs = timestampMs;
     }
 
-    /// A new incarnation of the producer begins anew.
+    /// Moves to a new producer epoch and discards the retained batches.
     void toEpoch(short newEpoch) {
         epoch = newEpoch;
         beginsAnywhere = false;
@@ -85,7 +86,8 @@ final class ProducerEntry {
         newest = -1;
     }
 
-    /// How old the remembered batch with exactly these sequences is; -1 when there is none.
+    /// Returns the age of the retained batch with exactly these sequence numbers, or -1 if there is
+    /// none.
     int find(int firstSequence, int lastSequence) {
         for (int age = 0; age < count; age++) {
             if (lastSequence(age) == lastSequence && firstSequence(age) == firstSequence) {
@@ -95,7 +97,7 @@ final class ProducerEntry {
         return -1;
     }
 
-    /// Sequences count up to the largest int and go on from 0.
+    /// Adds to a sequence number, wrapping from [Integer#MAX_VALUE] to 0.
     static int increment(int sequence, int by) {
         return sequence > Integer.MAX_VALUE - by
                 ? by - (Integer.MAX_VALUE - sequence) - 1

@@ -6,11 +6,11 @@ import io.moldau.log.segment.DamagedLogException;
 import io.moldau.log.segment.LogDamage;
 import io.moldau.log.segment.Segment;
 
-/// Learns from one segment's records what producers have sent.
+/// Rebuilds producer state from the batches of one segment.
 ///
-/// To compare all checksums would cost every start after a kill, so it believes the headers, as far
-/// as they bear each other out: offsets go on from batch to batch, and so does what each producer
-/// sends. Where they do not, the checksum decides. Belongs to the partition's own thread.
+/// Verifying every CRC would slow down each start after a process kill, so headers are trusted as
+/// long as they are consistent: offsets and each producer's sequence numbers must continue from
+/// batch to batch. Otherwise the batch's CRC is verified. Confined to the partition's shard thread.
 final class ProducerReplay {
     private final Segment segment;
     private final long from;
@@ -18,33 +18,33 @@ final class ProducerReplay {
     private final ProducerStates states;
     private final long nowMs;
 
-    /// Behind the last batch whose offsets are certain.
+    /// The offset after the last batch whose offsets are confirmed.
     private long certainEnd;
 
     private ProducerReplay(Segment segment, long from, long to, ProducerStates states, long nowMs) {
         this.segment = segment;
         this.from = from;
         this.certainEnd = from;
-        // A gap that is not there on purpose shows in the next batch, or at the end.
+        // Gaps are allowed here. One caused by corruption shows in the next batch or at the end.
         this.offsets = new BatchSequence(from, to, false, _ -> -1);
         this.states = states;
         this.nowMs = nowMs;
     }
 
-    /// Takes note of all records from `from` on, where a batch begins.
+    /// Replays all batches from `from`, which must be the base offset of a batch.
     ///
-    /// @param to where a segment begins, or the log's end
-    /// @throws DamagedLogException they are not what was written
+    /// @param to the base offset of a segment, or the log end offset
+    /// @throws DamagedLogException if the batches are corrupt
     static void of(LogSegments segments, long from, long to, ProducerStates states, long nowMs) {
         for (int i = Math.max(0, segments.floor(from)); i < segments.count(); i++) {
             var segment = segments.get(i);
             if (segment.baseOffset() >= to) {
-                return; // Of what comes behind `to` nothing is asked.
+                return; // Segments at or after `to` are not needed.
             }
             long first = Math.max(from, segment.baseOffset());
             long end = segments.endOffset(i, to);
-            // A damaged batch before `from` would pass for one behind it, at an end where no repair
-            // has anything to cut.
+            // Skip an empty range. A corrupt batch before `from` would appear to lie after it, at
+            // the log end, where a repair has nothing to truncate.
             if (segment.sizeBytes() > 0 && first < end) {
                 var replay = new ProducerReplay(segment, first, end, states, nowMs);
                 segment.visit(first, replay::note);
@@ -63,7 +63,7 @@ final class ProducerReplay {
     private void checkOffsets(BatchScanner batch) {
         var flaw =
                 batch.baseOffset() < from
-                        ? "offset %s where %s is".formatted(batch.baseOffset(), from)
+                        ? "batch has base offset %s, expected at least %s".formatted(batch.baseOffset(), from)
                         : offsets.flawOf(batch.header(), batch.headerAt());
         if (flaw != null) {
             throw new DamagedLogException(
@@ -88,7 +88,8 @@ final class ProducerReplay {
                 || batch.checkWhole();
     }
 
-    /// Whether it holds records, as many as it has offsets: all of which its producer has counted.
+    /// Returns true for a data batch with one record per offset, and therefore one sequence number
+    /// per offset.
     private static boolean isPlain(BatchScanner batch) {
         var header = batch.header();
         int at = batch.headerAt();

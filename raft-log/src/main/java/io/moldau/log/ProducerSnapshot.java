@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// A partition's producers at one offset, in Kafka's file format.
+/// A snapshot of a partition's producer state at one offset, in Kafka's file format.
 ///
 /// ```
 /// version i16 = 1 | CRC-32C u32 of all that follows | count i32, each:
@@ -18,12 +18,13 @@ import java.util.zip.CRC32C;
 ///   timestamp i64 | coordinator epoch i32 | first offset of the open transaction i64
 /// ```
 ///
-/// Kafka keeps the last batch of each producer here and so forgets the older ones at a restart. A
-/// client that had several on their way could then be told that they are out of order, though all
-/// are in the log. We add the older ones behind the entries, where Kafka's reader does not look:
+/// Kafka stores only the last batch of each producer, so it loses the older ones at a restart. A
+/// client with several batches in flight could then get an out-of-order error although all of them
+/// are in the log. Moldau appends the older batches after the entries, where Kafka's reader ignores
+/// them:
 ///
 /// ```
-/// tag i32 'MLD1' | for each producer in the same order: count i8 (-1 where any sequence may come
+/// tag i32 'MLD1' | for each producer in the same order: count i8 (-1 if any sequence may come
 ///   next), each, newest first:
 ///   last sequence i32 | last offset i64 | offset delta i32 | timestamp i64
 /// ```
@@ -37,12 +38,12 @@ final class ProducerSnapshot {
 
     private ProducerSnapshot() {}
 
-    /// @param content from [#encode]
+    /// @param content the result of [#encode]
     static void write(Disk disk, Path file, ByteBuffer content) {
         AtomicFile.replace(disk, file, content, false);
     }
 
-    /// Empty when the file is damaged or of an unknown version.
+    /// Returns the entries, or empty if the file is corrupt or has an unknown version.
     static Optional<List<ProducerEntry>> read(Disk disk, Path file) {
         return decode(AtomicFile.read(disk, file));
     }
@@ -88,7 +89,7 @@ final class ProducerSnapshot {
         }
         try {
             return Optional.of(decodeEntries(in.slice(ENTRIES_AT, in.limit() - ENTRIES_AT)));
-        } catch (BufferUnderflowException _) { // A right checksum over a wrong count.
+        } catch (BufferUnderflowException _) { // The CRC is valid but a count is wrong.
             return Optional.empty();
         }
     }

@@ -11,9 +11,9 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The idempotent producers of one partition.
+/// The state of the idempotent and transactional producers of one partition.
 ///
-/// Source: KIP-98; KIP-360 (a producer of which nothing is known may begin anywhere).
+/// See KIP-98, and KIP-360 (an unknown producer may start at any sequence number).
 final class ProducerStates {
     private final Map<Long, ProducerEntry> entries = new HashMap<>();
     private final OpenTransactions transactions = new OpenTransactions();
@@ -23,8 +23,8 @@ final class ProducerStates {
         return entries.size() < limit || entries.containsKey(producerId);
     }
 
-    /// Null when the batch is the producer's next one; otherwise what to answer instead of
-    /// appending.
+    /// Returns null if the batch is the producer's next one. Otherwise returns the result to use
+    /// instead of appending.
     @Nullable AppendResult check(
             long producerId,
             short epoch,
@@ -38,7 +38,7 @@ final class ProducerStates {
         if (epoch < entry.epoch) {
             return Refused.of(
                     Errors.INVALID_PRODUCER_EPOCH,
-                    "producer %s has epoch %s, the batch %s"
+                    "producer %s has epoch %s, but the batch has the older epoch %s"
                             .formatted(producerId, entry.epoch, epoch));
         }
         if (epoch > entry.epoch) {
@@ -53,12 +53,12 @@ final class ProducerStates {
         if (entry.currentTxnFirstOffset >= 0 && !transactional) {
             return Refused.of(
                     Errors.INVALID_TXN_STATE,
-                    "producer %s has an open transaction here".formatted(producerId));
+                    "producer %s sent a non-transactional batch while its transaction is open".formatted(producerId));
         }
         if (entry.beginsAnywhere) {
             return null;
         }
-        // Without batches: a marker has begun the epoch, and whatever came before is over.
+        // If there are no batches, a marker started this epoch and the sequence restarts at 0.
         int expected = entry.count() == 0 ? 0 : ProducerEntry.increment(entry.lastSequence(), 1);
         return firstSequence == expected ? null : outOfOrder(producerId, firstSequence, expected);
     }
@@ -66,11 +66,11 @@ final class ProducerStates {
     private static Refused outOfOrder(long producerId, int sequence, int expected) {
         return Refused.of(
                 Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                "producer %s sent sequence %s, expected is %s"
+                "producer %s sent sequence number %s, expected %s"
                         .formatted(producerId, sequence, expected));
     }
 
-    /// Null when the marker may be written; otherwise what to answer instead.
+    /// Returns null if the marker may be written, otherwise the rejection.
     @Nullable Refused check(EndMarker marker) {
         var entry = entries.get(marker.producerId());
         if (entry == null) {
@@ -79,20 +79,20 @@ final class ProducerStates {
         if (marker.producerEpoch() < entry.epoch) {
             return Refused.of(
                     Errors.INVALID_PRODUCER_EPOCH,
-                    "producer %s has epoch %s, the marker %s"
+                    "producer %s has epoch %s, but the marker has the older epoch %s"
                             .formatted(entry.producerId, entry.epoch, marker.producerEpoch()));
         }
         if (marker.coordinatorEpoch() < entry.coordinatorEpoch) {
             return Refused.of(
                     Errors.TRANSACTION_COORDINATOR_FENCED,
-                    "a coordinator of epoch %s was here, this one has %s"
+                    "the current coordinator epoch is %s, but the marker has the older epoch %s"
                             .formatted(entry.coordinatorEpoch, marker.coordinatorEpoch()));
         }
         return null;
     }
 
-    /// Whether a batch goes on where its producer left off. Any other one begins something new: a
-    /// producer, an epoch, a transaction.
+    /// Returns true if a batch directly continues the producer's previous one. Any other batch
+    /// starts a new producer, epoch or transaction.
     boolean goesOn(long producerId, short epoch, int firstSequence, boolean transactional) {
         var entry = entries.get(producerId);
         return entry != null
@@ -102,7 +102,7 @@ final class ProducerStates {
                 && transactional == entry.currentTxnFirstOffset >= 0;
     }
 
-    /// Takes note of a batch that is in the log.
+    /// Updates the state for a batch that is in the log.
     void update(
             long producerId,
             short epoch,
@@ -120,8 +120,8 @@ final class ProducerStates {
         }
     }
 
-    /// Takes note of a marker that is in the log at `offset`. Returns the transaction, if it had
-    /// begun here and was aborted.
+    /// Updates the state for the marker at `offset`. Returns the aborted transaction, or null if
+    /// the marker commits or the producer had no open transaction in this partition.
     @Nullable AbortedTransaction end(EndMarker marker, long offset, long timestampMs, long nowMs) {
         boolean unknown = !entries.containsKey(marker.producerId());
         var entry = entryOf(marker.producerId(), marker.producerEpoch(), nowMs);
@@ -152,13 +152,13 @@ final class ProducerStates {
         return entry;
     }
 
-    /// The epoch in which the producer has a transaction open here; -1 for none.
+    /// Returns the producer epoch of the producer's open transaction, or -1 if it has none.
     short openEpoch(long producerId) {
         var entry = entries.get(producerId);
         return entry == null || entry.currentTxnFirstOffset < 0 ? -1 : entry.epoch;
     }
 
-    /// Producers that have a transaction open here.
+    /// Returns the producers that have an open transaction in this partition.
     List<ProducerView> open() {
         if (transactions.firstOpen(-1) < 0) {
             return List.of();
@@ -171,7 +171,7 @@ final class ProducerStates {
         return transactions.firstUnstable(highWatermark);
     }
 
-    /// Puts back what a snapshot had.
+    /// Restores an entry from a snapshot.
     void restore(ProducerEntry entry, long nowMs) {
         entry.lastSeenMs = nowMs;
         entries.put(entry.producerId, entry);
@@ -180,8 +180,8 @@ final class ProducerStates {
         }
     }
 
-    /// Forgets producers that were silent for `expirationMs`, and says when the next one will have
-    /// been. Counted by the broker's clock: records may carry stamps of long ago.
+    /// Removes the producers that have been idle for `expirationMs`, and returns when the next one
+    /// expires. Uses the broker's clock, because record timestamps may be arbitrarily old.
     long expire(long nowMs, int expirationMs) {
         long nextMs = Long.MAX_VALUE;
         for (var all = entries.values().iterator(); all.hasNext(); ) {
@@ -189,7 +189,7 @@ final class ProducerStates {
             long dueMs = entry.lastSeenMs + expirationMs;
             if (dueMs > nowMs) {
                 nextMs = Math.min(nextMs, dueMs);
-            } else if (entry.currentTxnFirstOffset < 0) { // Its marker must still find it.
+            } else if (entry.currentTxnFirstOffset < 0) { // Keep it until its marker arrives.
                 all.remove();
             }
         }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A partition's producers on disk: read when the first batch comes, from the latest snapshot and
-/// the records behind it.
+/// Persists the producer state of a partition. The state is loaded on first use, from the latest
+/// snapshot and the batches after it.
 final class ProducerStore {
     private static final Logger LOGGER = LoggerFactory.getLogger(ProducerStore.class);
 
@@ -29,13 +29,13 @@ final class ProducerStore {
     private final TreeSet<Long> snapshots;
     private final Backlog backlog;
 
-    /// Written by this process, and hence whole.
+    /// Offsets of the snapshots that this process wrote, which are known to be valid.
     private final Set<Long> sound = new HashSet<>();
 
     private @Nullable ProducerStates states;
     private boolean alone;
 
-    /// @param snapshotOffsets those of which there are files
+    /// @param snapshotOffsets the offsets of the existing snapshot files
     ProducerStore(Disk disk, Path folder, Collection<Long> snapshotOffsets, Backlog backlog) {
         this.disk = disk;
         this.folder = folder;
@@ -43,7 +43,7 @@ final class ProducerStore {
         this.backlog = backlog;
     }
 
-    /// Null while nobody has asked.
+    /// Returns the state, or null if it has not been loaded.
     @Nullable ProducerStates loaded() {
         return states;
     }
@@ -53,7 +53,7 @@ final class ProducerStore {
         alone = isAlone;
     }
 
-    /// @throws DamagedLogException the records are not what was written, and others may have them
+    /// @throws DamagedLogException if the records are corrupt and another replica may have them
     ProducerStates load(LogSegments segments, long logEndOffset, long nowMs) {
         if (states == null) {
             try {
@@ -65,15 +65,15 @@ final class ProducerStore {
                 LOGGER.atWarn()
                         .addKeyValue("folder", folder)
                         .setCause(damaged)
-                        .log("records are damaged, and with them what they told of producers");
-                states = new ProducerStates(); // Better unknown than known as they once were.
+                        .log("records are corrupt; continuing without producer state");
+                states = new ProducerStates(); // Unknown producers are safer than stale state.
             }
         }
         return states;
     }
 
-    /// From the snapshot on, even below the log start: a transaction that the snapshot has open may
-    /// have ended there.
+    /// Replays the log from the latest snapshot, even below the log start offset, because a
+    /// transaction that is open in the snapshot may have ended there.
     private ProducerStates learn(LogSegments segments, long logEndOffset, long nowMs) {
         var learnt = new ProducerStates();
         long from = restore(learnt, segments, logEndOffset, nowMs);
@@ -81,16 +81,17 @@ final class ProducerStore {
         return learnt;
     }
 
-    /// The file with the producers as they were at `offset`; null when there is none.
+    /// Returns the snapshot file for `offset`, or null if there is none.
     @Nullable Path snapshotAt(long offset) {
         return snapshots.contains(offset) ? file(offset) : null;
     }
 
-    /// Puts what the latest snapshot at or before `logEndOffset` has into `into`. Returns the
-    /// snapshot's offset; 0 when there is none.
+    /// Loads the latest valid snapshot at or before `logEndOffset` into `into`. Returns its offset,
+    /// or 0 if there is none.
     ///
-    /// One from before the first segment is none: a producer had better be unknown than known as it
-    /// was before records that are gone, for then what it sends next would be out of order.
+    /// Snapshots before the first segment are ignored. The records after them are deleted, so their
+    /// state is stale and a producer's next batch would be rejected as out of order, whereas an
+    /// unknown producer is accepted.
     long restore(ProducerStates into, LogSegments segments, long logEndOffset, long nowMs) {
         long oldest = segments.isEmpty() ? 0 : segments.first().baseOffset();
         for (var offset = snapshots.floor(logEndOffset);
@@ -101,12 +102,12 @@ final class ProducerStore {
                 entries.get().forEach(entry -> into.restore(entry, nowMs));
                 return offset;
             }
-            LOGGER.atWarn().addKeyValue("file", file(offset)).log("producer snapshot is damaged");
+            LOGGER.atWarn().addKeyValue("file", file(offset)).log("ignoring corrupt producer snapshot");
         }
         return 0;
     }
 
-    /// As below, for a batch on the disk that does not lie before `from`.
+    /// Applies a batch read from disk to the state, unless it starts before `from`.
     static @Nullable AbortedTransaction note(
             ProducerStates states, BatchScanner batch, long from, long nowMs) {
         if (batch.baseOffset() < from) {
@@ -118,8 +119,8 @@ final class ProducerStore {
                 : note(states, batch.header(), batch.headerAt(), nowMs);
     }
 
-    /// Takes note of the batch at index `at`, which is in the log. Returns the transaction that it
-    /// aborted, or null.
+    /// Applies the batch at index `at`, which is in the log, to the state. Returns the transaction
+    /// that it aborted, or null.
     static @Nullable AbortedTransaction note(
             ProducerStates states, ByteBuffer batch, int at, long nowMs) {
         long producerId = BatchLayout.producerId(batch, at);
@@ -146,8 +147,8 @@ final class ProducerStore {
         return null;
     }
 
-    /// Writes what is known at `offset`, the log's end. Snapshots that nothing can need any more
-    /// go: those between two segments.
+    /// Writes a snapshot at `offset`, the log end offset. Deletes the other snapshots that are not
+    /// at a segment's base offset.
     void snapshot(long offset, LogSegments segments) {
         if (states == null) {
             return;
@@ -167,18 +168,18 @@ final class ProducerStore {
         sound.add(offset);
     }
 
-    /// Records from `offset` on are gone, and what was learnt from them. Returns whether files
-    /// went: before others of the same names can come, their going must have reached the disk.
+    /// Discards the state and the snapshots after `offset`. Returns true if files were deleted; the
+    /// caller must then fsync the directory before files with the same names are created.
     boolean truncateTo(long offset) {
         states = null;
         return removeIf(snapshot -> snapshot > offset);
     }
 
-    /// Records below `offset` are about to go: what they told of producers must survive a crash. It
-    /// is in the snapshot of that offset; where an earlier crash tore or took that one, it is
-    /// written again, from an older one and the records behind it.
+    /// Makes the snapshot at `offset` durable before the records below it are deleted. If an
+    /// earlier crash tore or lost that snapshot, it is rebuilt from an older one and the records
+    /// after it.
     ///
-    /// @param offset where a segment begins
+    /// @param offset the base offset of a segment
     void secure(LogSegments segments, long offset, long nowMs) {
         var due = snapshotAt(offset);
         if (due == null
@@ -200,13 +201,13 @@ final class ProducerStore {
             LOGGER.atWarn()
                     .addKeyValue("folder", folder)
                     .setCause(damaged)
-                    .log("records go, and with them what they told of producers");
+                    .log("cannot rebuild producer snapshot from corrupt records; their producer state is lost");
             return;
         }
         write(offset, then.entries());
     }
 
-    /// Records below `offset` are gone; what is known of their producers is kept.
+    /// Deletes the snapshots below `offset`, but always keeps the latest snapshot.
     void dropBelow(long offset) {
         removeLater(snapshot -> snapshot < offset && !snapshot.equals(snapshots.last()));
     }

@@ -1,9 +1,10 @@
 package io.moldau.log;
 
-/// What the log knows of one idempotent producer, as DescribeProducers shows it.
+/// The state of one producer, as returned by DescribeProducers.
 ///
-/// @param coordinatorEpoch of the last transaction marker; -1 if there was none
-/// @param currentTxnStartOffset first offset of the open transaction; -1 if there is none
+/// @param coordinatorEpoch the coordinator epoch of the last transaction marker; -1 if there was
+///     none
+/// @param currentTxnStartOffset the first offset of the open transaction; -1 if there is none
 public record ProducerView(
         long producerId,
         short producerEpoch,

@@ -1,28 +1,28 @@
 package io.moldau.log;
 
-/// Where in the last segments those who append and those who read have come to: whoever goes on
-/// from there need not search. Belongs to the partition's own thread.
+/// Caches the file positions at which recent appends and reads ended, so that a read from one of
+/// those offsets needs no index lookup. Confined to the partition's shard thread.
 final class RecentPositions {
     private final PositionHints appendedAt = new PositionHints();
     private final PositionHints readUpTo = new PositionHints();
 
-    /// The log now ends at `endOffset`, which is at `position` in the last segment.
+    /// Records that the log end offset `endOffset` is at `position` in the active segment.
     void onAppended(long endOffset, int position) {
         appendedAt.put(endOffset, position);
     }
 
-    /// Somebody has read up to `nextOffset`, which is at `position` in its segment.
+    /// Records that a read ended at `nextOffset`, which is at `position` in its segment.
     void onRead(long nextOffset, int position) {
         readUpTo.put(nextOffset, position);
     }
 
-    /// -1 when it is not known.
+    /// Returns the position of the offset, or -1 if it is not cached.
     int find(long offset) {
         int position = appendedAt.find(offset);
         return position < 0 ? readUpTo.find(offset) : position;
     }
 
-    /// Records went, or moved.
+    /// Clears the cache after a truncation or compaction.
     void clear() {
         appendedAt.clear();
         readUpTo.clear();

@@ -6,12 +6,12 @@ import io.moldau.log.segment.Segment;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// What is left of a log whose damaged records nobody else has: its whole batches, and in the place
-/// of what is damaged a batch without records, as compaction leaves them. So whoever copies the log
-/// gets over the damage, and all offsets stay what they are.
+/// Reads a corrupt log whose records no other replica has. Returns the valid batches, and replaces
+/// each corrupt range with an empty batch like those that compaction leaves. Followers can
+/// therefore replicate past the corruption, and all offsets are preserved.
 ///
-/// Reads on from where it was asked last, checksums included; asked for something else, from the
-/// segment's beginning. Belongs to the partition's own thread.
+/// Verifies CRCs. A read continues from the previous position if possible, and otherwise starts at
+/// the beginning of the segment. Confined to the partition's shard thread.
 public final class Remains {
     private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -23,10 +23,10 @@ public final class Remains {
     private final ByteBuffer search = ByteBuffer.allocate(BUFFER_BYTES);
     private @Nullable Segment segment;
     private int position;
-    private long next; // The offset that should be at the position.
-    private long end; // Of the segment.
+    private long next; // The offset expected at the position.
+    private long end; // The end offset of the segment.
     private long lostFrom = -1;
-    private @Nullable Piece lost; // From there on.
+    private @Nullable Piece lost; // The cached chunk for the last corrupt range.
 
     Remains(LogSegments segments, LogBounds bounds, EpochCache epochs, boolean mayHaveGaps) {
         this.segments = segments;
@@ -35,20 +35,20 @@ public final class Remains {
         this.mayHaveGaps = mayHaveGaps;
     }
 
-    /// A stretch of the log, from the offset that was asked for on.
+    /// A range of the log that starts at the requested offset.
     ///
-    /// @param whole batches as they were written; null where they are damaged
-    /// @param substitute the batch without records that stands for them then; otherwise null
-    /// @param nextOffset where to go on
+    /// @param whole the valid batches; null if the range is corrupt
+    /// @param substitute the empty batch that replaces a corrupt range; otherwise null
+    /// @param nextOffset the offset to read next
     public record Piece(
             @Nullable WholeBatches whole, @Nullable ByteBuffer substitute, long nextOffset) {}
 
-    /// What is there from `offset` on, which lies before the log's end.
+    /// Reads from `offset`, which must be below the log end offset.
     ///
-    /// @param maxBytes of whole batches; one comes even if it is larger
-    /// @throws java.io.UncheckedIOException the disk refused
+    /// @param maxBytes the size limit; the first batch is returned even if it is larger
+    /// @throws java.io.UncheckedIOException if the read fails
     public Piece from(long offset, int maxBytes) {
-        if (offset == lostFrom) { // Whoever has to wait there asks often.
+        if (offset == lostFrom) { // A caller that waits at this offset polls it often.
             return lost;
         }
         seek(offset);
@@ -78,8 +78,8 @@ public final class Remains {
         end = segments.endOffset(index, bounds.endOffset());
     }
 
-    /// Steps over whole batches until it has enough of them. Null when the next one that is asked
-    /// for is none.
+    /// Collects valid batches up to `maxBytes`. Returns null if the batch for `offset` is not
+    /// valid.
     private @Nullable WholeBatches wholeFrom(long offset, int maxBytes) {
         int first = -1;
         var batch = new BatchScanner(segment.file(), scan, position, segment.sizeBytes(), true);
@@ -97,7 +97,7 @@ public final class Remains {
         return first < 0 ? null : new WholeBatches(segment.slice(first, position - first), next);
     }
 
-    /// Whether offsets and leader epoch are what they were: no checksum covers them.
+    /// Validates the offsets and leader epoch, which the CRC does not cover.
     private boolean isInPlace(BatchScanner batch) {
         long first = batch.baseOffset();
         int known = epochs.epochOf(first).orElse(-1);
@@ -106,8 +106,8 @@ public final class Remains {
         return follows && isOfEpoch && batch.lastOffset() < end;
     }
 
-    /// Whether what follows a batch begins behind it: only that tells where the batch belongs, if
-    /// nothing before it does.
+    /// Returns true if the next batch starts after this one. That is the only way to confirm a
+    /// batch's offsets if its predecessor cannot.
     private boolean agreesWithNext(BatchScanner batch) {
         long behind = batch.position() + batch.sizeBytes();
         if (behind >= segment.sizeBytes()) {
@@ -121,7 +121,7 @@ public final class Remains {
                         : following.baseOffset() == batch.lastOffset() + 1);
     }
 
-    /// Steps to the next batch that is what it was; to the segment's end if there is none.
+    /// Advances to the next valid batch, or to the end of the segment if there is none.
     private void passOver() {
         int size = segment.sizeBytes();
         for (int from = position + 1; from + BatchLayout.HEADER_BYTES <= size; ) {
@@ -157,7 +157,7 @@ public final class Remains {
         return true;
     }
 
-    /// Records of one leader epoch at a time.
+    /// Creates the empty batch for a corrupt range. One batch covers at most one leader epoch.
     private Piece substitute(long from, long to) {
         int epoch = epochs.epochOf(from).orElse(-1);
         long epochEnd = epochs.startAfter(epoch);

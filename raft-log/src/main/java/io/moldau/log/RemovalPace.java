@@ -2,12 +2,13 @@ package io.moldau.log;
 
 import java.util.concurrent.TimeUnit;
 
-/// How fast one sweep of the [Trash] goes: in pieces so small that no request notices one, with a
-/// rest after each. They grow with what the sweep has removed already, so that it keeps up however
-/// much is written: the first gigabyte takes some twenty seconds, a hundred take three minutes.
+/// Throttles one sweep of the [Trash]. Files are deleted in chunks small enough not to delay
+/// requests, with a pause after each. The chunk size grows with the bytes already deleted, so
+/// deletion keeps up with any write rate: the first gigabyte takes about twenty seconds, and a
+/// hundred take three minutes.
 ///
-/// Each piece wakes a thread and the disk, and that costs requests more than its bytes do: hence
-/// long rests rather than tiny pieces.
+/// Each chunk wakes a thread and the disk, which delays requests more than its size does. Long
+/// pauses are therefore better than tiny chunks.
 final class RemovalPace {
     static final long PIECE_BYTES_MIN = 2L << 20;
     static final long PIECE_BYTES_MAX = 64L << 20;
@@ -23,8 +24,9 @@ final class RemovalPace {
         return Math.clamp(goneBytes / PIECES_OF_WHAT_IS_GONE, PIECE_BYTES_MIN, PIECE_BYTES_MAX);
     }
 
-    /// Counts what was removed, and says for how long to rest: at least as long as it took, so that
-    /// a busy machine gets more time; not at all until small files have made up a piece.
+    /// Counts the deleted bytes and returns how long to pause. The pause grows with the time that
+    /// the deletion took, so a busy machine is throttled more. Returns 0 until small files add up
+    /// to a chunk.
     long restNanosAfter(long bytes, long tookNanos) {
         bytesSinceRest += bytes;
         if (bytesSinceRest < pieceBytes()) {

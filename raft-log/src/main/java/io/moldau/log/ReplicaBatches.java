@@ -4,37 +4,37 @@ import io.moldau.log.batch.BatchLayout;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The checks on batches that come from a leader: they were judged there, so only damage on the way
-/// and our own mistakes are looked for.
+/// Validates the batches that a follower receives. The leader has already validated their records,
+/// so these checks only detect corruption and broker bugs.
 final class ReplicaBatches {
     private ReplicaBatches() {}
 
-    /// What is wrong with the batch at index `at`; null when nothing is.
+    /// Validates the batch at index `at`. Returns the error, or null if the batch is valid.
     ///
-    /// @param leaderEpoch in which the leader leads that has sent it
+    /// @param leaderEpoch the epoch of the leader that sent the batch
     static @Nullable String flawAt(
             ByteBuffer records, int at, int limit, long logEndOffset, int leaderEpoch) {
         if (limit - at < BatchLayout.HEADER_BYTES) {
-            return "records end within a header";
+            return "incomplete batch header";
         }
         long size = BatchLayout.sizeBytes(records, at);
         if (size < BatchLayout.HEADER_BYTES || size > limit - at) {
-            return "batch of impossible size " + size;
+            return "invalid batch size " + size;
         }
         if (BatchLayout.magic(records, at) != BatchLayout.MAGIC) {
             return "unknown message format " + BatchLayout.magic(records, at);
         }
         if (BatchLayout.baseOffset(records, at) < logEndOffset
                 || BatchLayout.lastOffsetDelta(records, at) < 0) {
-            return "batch at offset %s, the log ends at %s"
+            return "invalid offsets in the batch at offset %s; the log end offset is %s"
                     .formatted(BatchLayout.baseOffset(records, at), logEndOffset);
         }
         if (BatchLayout.leaderEpoch(records, at) > leaderEpoch) {
-            return "batch of leader epoch %s from the leader of epoch %s"
+            return "batch has leader epoch %s, later than the leader's epoch %s"
                     .formatted(BatchLayout.leaderEpoch(records, at), leaderEpoch);
         }
         return BatchLayout.computeCrc(records, at, (int) size) == BatchLayout.crc(records, at)
                 ? null
-                : "wrong CRC in the batch at offset " + BatchLayout.baseOffset(records, at);
+                : "CRC mismatch in the batch at offset " + BatchLayout.baseOffset(records, at);
     }
 }

@@ -9,31 +9,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How far the scrub of a log directory has come, in a file of the directory, so that a node that
-/// starts again every day reads all of its records nevertheless.
+/// The progress of the scrub in a log directory. It is stored in a file, so that a node that
+/// restarts daily still scrubs all of its records.
 ///
 /// ```
 /// 0
 /// 1
-/// 1795278063159 orders 3 418     the round before ended then, this one has read orders-3 up to 418
+/// 1795278063159 orders 3 418     end time of the last round; orders-3 is scrubbed up to 418
 /// ```
 ///
-/// Partitions are read in the order of their names. Between two rounds there is only the time.
+/// Partitions are scrubbed in name order. Between rounds, the entry has only the time.
 ///
-/// @param endedMs when a round last ended; 0 if none has
-/// @param partition being read; null between two rounds
-/// @param offset of it, up to which it was read
+/// @param endedMs the end time of the last round; 0 if none has ended
+/// @param partition the partition being scrubbed; null between rounds
+/// @param offset the offset up to which that partition is scrubbed
 public record ScrubPosition(long endedMs, @Nullable TopicPartition partition, long offset) {
     static final String FILE = "scrub-checkpoint";
 
-    /// The order in which partitions are read.
+    /// The order in which partitions are scrubbed.
     public static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ScrubPosition.class);
     private static final ScrubPosition NONE = new ScrubPosition(0, null, 0);
 
-    /// Some way into a round.
+    /// Returns a position within the current round.
     public ScrubPosition at(TopicPartition name, long offset) {
         return new ScrubPosition(endedMs, name, offset);
     }
@@ -42,14 +42,14 @@ public record ScrubPosition(long endedMs, @Nullable TopicPartition partition, lo
         return new ScrubPosition(nowMs, null, 0);
     }
 
-    /// How long until there is something to do: 0 in the middle of a round.
+    /// Returns the time until the next round starts, or 0 during a round.
     ///
-    /// @param everyMs from the end of a round to the next
+    /// @param everyMs the interval from the end of one round to the start of the next
     public long dueInMs(long nowMs, long everyMs) {
         return partition != null ? 0 : Math.clamp(endedMs + everyMs - nowMs, 0, everyMs);
     }
 
-    /// From which offset on `name` is still to be read; -1 when it was.
+    /// Returns the offset at which to resume scrubbing `name`, or -1 if this round has finished it.
     public long startOf(TopicPartition name) {
         int order = partition == null ? 1 : ORDER.compare(name, partition);
         return order < 0 ? -1 : order == 0 ? offset : 0;
@@ -70,7 +70,7 @@ public record ScrubPosition(long endedMs, @Nullable TopicPartition partition, lo
             var partition = new TopicPartition(words[1], Integer.parseInt(words[2]));
             return new ScrubPosition(endedMs, partition, Long.parseLong(words[3]));
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException _) {
-            LOGGER.atWarn().addKeyValue("line", line).log("the scrub begins anew");
+            LOGGER.atWarn().addKeyValue("line", line).log("scrub checkpoint is corrupt; starting a new round");
             return NONE;
         }
     }

@@ -5,9 +5,9 @@ import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentCheck;
 import org.jspecify.annotations.Nullable;
 
-/// One closed segment being read through. Its owner takes it with [PartitionLog#beginScrub], any
-/// thread calls [#read] until nothing is left, and the owner hands it back to
-/// [PartitionLog#completeScrub]; the log goes on meanwhile.
+/// A scrub of one segment in progress. The shard thread obtains it from [PartitionLog#beginScrub],
+/// any thread calls [#read] until it returns false, and the shard thread passes it to
+/// [PartitionLog#completeScrub]. The log remains in use meanwhile.
 public final class ScrubTicket implements AutoCloseable {
     private final Segment segment;
     private final SegmentCheck check;
@@ -15,7 +15,7 @@ public final class ScrubTicket implements AutoCloseable {
     private final int truncations;
     private final long endOffset;
 
-    /// @param aborted null for a segment whose transactions still go on
+    /// @param aborted null for the active segment, whose transaction index may still change
     ScrubTicket(
             Segment segment,
             SegmentCheck check,
@@ -29,17 +29,17 @@ public final class ScrubTicket implements AutoCloseable {
         this.endOffset = endOffset;
     }
 
-    /// Where the next segment begins, and the next scrub of this log.
+    /// Returns the offset at which this scrub ends and the next scrub of the log starts.
     public long endOffset() {
         return endOffset;
     }
 
-    /// Of the segment, all of which will be read.
+    /// Returns the number of bytes to be scrubbed.
     public long sizeBytes() {
         return check.sizeBytes();
     }
 
-    /// Reads about `maxBytes` more, at least one batch. Returns whether anything is left to read.
+    /// Reads about `maxBytes` more, and at least one batch. Returns true if more remains.
     public boolean read(int maxBytes) {
         boolean more = check.read(maxBytes);
         if (aborted != null && check.isWhole()) {
@@ -48,13 +48,14 @@ public final class ScrubTicket implements AutoCloseable {
         return more;
     }
 
-    /// What is wrong with the file as it was when the scrub began; null when nothing is.
+    /// Returns the corruption found in the file as it was when the scrub began, or null if there is
+    /// none.
     @Nullable LogDamage damage() {
         return check.damage();
     }
 
-    /// The same, where no records are missing on purpose: a file may end between two batches, and
-    /// lack the rest.
+    /// Like [#damage()], for a log without gaps: also reports a file that ends early at a batch
+    /// boundary.
     @Nullable LogDamage damageOrLoss() {
         return check.isWhole() && check.nextOffset() < endOffset
                 ? new LogDamage(
@@ -66,8 +67,8 @@ public final class ScrubTicket implements AutoCloseable {
                 : check.damage();
     }
 
-    /// Puts the segment's index of aborted transactions right, if it is wrong. Returns the damage
-    /// if that cannot be done.
+    /// Rebuilds the segment's transaction index if it is corrupt. Returns the corruption if that is
+    /// not possible.
     @Nullable LogDamage mendAborted() {
         return aborted == null ? null : aborted.mend(segment);
     }
@@ -80,7 +81,7 @@ public final class ScrubTicket implements AutoCloseable {
         return truncations;
     }
 
-    /// Lets the file go. To be called in any case.
+    /// Releases the file. Must always be called.
     @Override
     public void close() {
         check.close();

@@ -9,18 +9,18 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts a cleaned segment in the place of those that it was made from, so that a crash at any step
-/// leaves one or the other.
+/// Replaces source segments with their cleaned segment, so that a crash at any step leaves either
+/// the old segments or the new one.
 ///
 /// ```
-/// .cleaned          written and synced: a crash makes it void
-/// .cleaned -> .swap and the folder synced: from here on recovery finishes what is left
-/// old -> .deleted   recovery removes those whose offsets the .swap covers
-/// .swap -> final    the indexes first
+/// .cleaned          written and fsynced; discarded after a crash
+/// .cleaned -> .swap then the directory is fsynced; from here on, recovery completes the swap
+/// old -> .deleted   recovery deletes the segments whose offsets the .swap file covers
+/// .swap -> final    the indexes are renamed first
 /// ```
 ///
-/// The first step is made durable before an old file loses its name, so that no order in which a
-/// file system keeps the renames can lose both.
+/// The first rename is durable before any old file is renamed, so both versions cannot be lost, in
+/// whatever order the file system persists the renames.
 final class SegmentSwap {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentSwap.class);
     private static final String LOG_SWAP = SegmentNames.LOG + SegmentNames.SWAP;
@@ -45,7 +45,7 @@ final class SegmentSwap {
                 });
     }
 
-    /// Finishes what a crash has interrupted. Before the folder's segments are looked at.
+    /// Completes swaps that a crash interrupted. Must run before the segments are loaded.
     static void recover(LogContext context, Path folder, int indexIntervalBytes) {
         var disk = context.disk();
         var names = disk.list(folder);
@@ -64,7 +64,7 @@ final class SegmentSwap {
         swaps.forEach(base -> recover(context, folder, indexIntervalBytes, base, logs));
         boolean left = !swaps.isEmpty();
         for (var name : disk.list(folder)) {
-            if (name.endsWith(SegmentNames.SWAP)) { // An index of one that came no further.
+            if (name.endsWith(SegmentNames.SWAP)) { // An index whose segment was never renamed.
                 disk.delete(folder.resolve(name));
                 left = true;
             }
@@ -86,7 +86,7 @@ final class SegmentSwap {
                     .addKeyValue("file", swap.file().path())
                     .addKeyValue("position", found.goodBytes())
                     .addKeyValue("reason", found.flaw())
-                    .log("compacted segment is damaged, what it was made from stays");
+                    .log("cleaned segment is corrupt; keeping the original segments");
             swap.files().remove();
             return;
         }
@@ -95,7 +95,7 @@ final class SegmentSwap {
                 Segment.open(disk, files, folder, old, nowMs).files().remove();
             }
         }
-        for (var name : disk.list(folder)) { // What was aborted is not in the compacted one.
+        for (var name : disk.list(folder)) { // The cleaned segment has no aborted records.
             long old = SegmentNames.parse(name, SegmentNames.TRANSACTION_INDEX);
             if (old >= base && old < Math.max(found.nextOffset(), base + 1)) {
                 disk.delete(folder.resolve(name));
@@ -104,10 +104,10 @@ final class SegmentSwap {
         swap.seal();
         swap.files().force();
         swap.files().rename("");
-        swap.files().abandon(); // Whoever opens the folder opens it by its new name.
+        swap.files().abandon(); // The loader reopens it under its final name.
         LOGGER.atInfo()
                 .addKeyValue("folder", folder)
                 .addKeyValue("baseOffset", base)
-                .log("interrupted compaction finished");
+                .log("completed interrupted segment swap");
     }
 }

@@ -5,29 +5,29 @@ import java.nio.ByteBuffer;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The checks on batches that were read to be sent to a follower: on what no checksum covers, which
-/// are their offsets and leader epochs. The rest the follower checks.
+/// Validates batches before the leader sends them to a follower. Checks the offsets and leader
+/// epochs, which the CRC does not cover; the follower validates the rest.
 ///
-/// Only headers are looked at.
+/// Only batch headers are read.
 final class SentBatches {
     private SentBatches() {}
 
-    /// What is wrong with them; null when nothing is.
+    /// Returns the first error, or null if the batches are valid.
     ///
-    /// @param from an offset that the first of them holds, or lies before it
-    /// @param to where what follows them begins
-    /// @param gapless whether no offset is missing on purpose
-    /// @param epochs from offset to leader epoch, -1 where it is not known
+    /// @param from an offset in or before the first batch
+    /// @param to the exclusive end offset of the batches
+    /// @param gapless true if compaction has not removed any offsets
+    /// @param epochs maps an offset to its leader epoch, or to -1 if that is unknown
     static @Nullable String flawIn(
             ByteBuffer batches, long from, long to, boolean gapless, LongToIntFunction epochs) {
         var sequence = new BatchSequence(from, to, gapless, epochs);
         for (int at = batches.position(); at < batches.limit(); ) {
             if (batches.limit() - at < BatchLayout.HEADER_BYTES) {
-                return "records end within a header";
+                return "incomplete batch header";
             }
             long size = BatchLayout.sizeBytes(batches, at);
             if (size < BatchLayout.HEADER_BYTES || size > batches.limit() - at) {
-                return "batch of impossible size " + size;
+                return "invalid batch size " + size;
             }
             var flaw = sequence.flawOf(batches, at);
             if (flaw != null) {

@@ -17,7 +17,8 @@ import org.apache.kafka.common.Uuid;
 /// @param modifiedMs when the newest of its files was written
 public record StrayLog(Path path, String partition, Uuid topicId, long sizeBytes, long modifiedMs) {
 
-    /// The stray directories in one log directory, by name. Reads only, and needs no lock.
+    /// Returns the stray directories in one log directory, sorted by name. Only reads, and needs no
+    /// lock.
     public static List<StrayLog> in(Disk disk, Path root) {
         var strays = new ArrayList<StrayLog>();
         for (var name : disk.list(root)) {

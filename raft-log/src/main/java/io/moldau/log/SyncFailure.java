@@ -7,13 +7,14 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What to do about a sync that failed.
+/// Handles fsync failures.
 ///
-/// The system may have dropped what the sync was about, and yet shows it to whoever reads, also to
-/// the next process; a later sync of the same file then succeeds without writing it. So the folder
-/// is marked, and whoever opens the log next writes all of it once more.
+/// After a failed fsync, the operating system may mark the pages as clean but still serve them from
+/// the page cache, even to the next process. A later fsync of the file then succeeds without
+/// writing them. The partition directory is therefore marked, and the next load of the log rewrites
+/// all unflushed data.
 ///
-/// Source: "Can applications recover from fsync failures?", USENIX ATC 2020.
+/// See "Can applications recover from fsync failures?", USENIX ATC 2020.
 final class SyncFailure {
     static final String FILE = "sync-failed";
 
@@ -21,21 +22,22 @@ final class SyncFailure {
 
     private SyncFailure() {}
 
-    /// Takes no room, since the disk may be full as well: the file with the topic id gets another
-    /// name, under which [PartitionMetadata#read] finds it. May be called until it succeeds.
+    /// Marks the directory without using disk space, because the disk may also be full: renames
+    /// `partition.metadata` to the marker file, where [PartitionMetadata#read] still finds the
+    /// topic id. May be retried until it succeeds.
     static void mark(Disk disk, Path folder) {
         try {
             if (!disk.exists(folder.resolve(FILE))) {
                 disk.rename(folder.resolve(PartitionMetadata.FILE), folder.resolve(FILE));
             }
-        } catch (UncheckedIOException e) { // The next start then trusts the cache.
-            LOGGER.atWarn().addKeyValue("folder", folder).setCause(e).log("cannot be marked");
+        } catch (UncheckedIOException e) { // The next start will trust the page cache.
+            LOGGER.atWarn().addKeyValue("folder", folder).setCause(e).log("failed to mark partition directory after an fsync failure");
         }
     }
 
-    /// Writes and syncs everything that may not be on the disk.
+    /// Rewrites and fsyncs all data that may not be on disk.
     ///
-    /// @param flushed offsets below it were durable before
+    /// @param flushed the recovery point; offsets below it were already durable
     static void makeUpFor(
             Disk disk,
             Path folder,
@@ -45,7 +47,7 @@ final class SyncFailure {
             EpochCache epochs) {
         LOGGER.atWarn()
                 .addKeyValue("folder", folder)
-                .log("a sync failed before, what it was about is written once more");
+                .log("rewriting data after an earlier fsync failure");
         for (int i = 0; i < segments.count(); i++) {
             if (i + 1 == segments.count() || segments.get(i + 1).baseOffset() > flushed) {
                 segments.get(i).rewrite();

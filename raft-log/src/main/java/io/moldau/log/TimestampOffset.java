@@ -1,6 +1,6 @@
 package io.moldau.log;
 
-/// A record found by its time.
+/// The result of an offset lookup by timestamp.
 ///
-/// @param leaderEpoch of the batch that the record is in; -1 if it has none
+/// @param leaderEpoch the leader epoch of the record's batch; -1 if it has none
 public record TimestampOffset(long timestampMs, long offset, int leaderEpoch) {}

@@ -12,16 +12,16 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Files and folders on their way out: renamed already, removed when their delay is over. Any
-/// thread may add; who removes may wait for long.
+/// Deletes files and directories that were already renamed for deletion, once their delay has
+/// passed. Any thread may add them; the thread that deletes them may block for a long time.
 ///
-/// A file system takes a file's pages out of memory and gives its blocks back in one go, which for
-/// a segment of 1 GB keeps a core busy for half a second and others from the disk for some of it.
-/// So a large file is cut down piece by piece first, at the [RemovalPace].
+/// A file system evicts a file's pages and frees its blocks in one operation. For a 1 GB segment
+/// that occupies a core for half a second and blocks other I/O for part of that time. A large file
+/// is therefore first truncated in chunks, throttled by [RemovalPace].
 final class Trash {
     private static final Logger LOGGER = LoggerFactory.getLogger(Trash.class);
 
-    /// @param open files that somebody was reading when they went; empty for most
+    /// @param open the files that were being read when the item was added; usually empty
     private record Item(Path path, long dueMs, List<PooledFile> open) {
         boolean isRead() {
             return open.stream().anyMatch(PooledFile::isOpen);
@@ -45,7 +45,7 @@ final class Trash {
         add(file.path(), dueMs, List.of(file));
     }
 
-    /// @param files that lie there, and may be read by somebody still
+    /// @param files the files under `path`, which may still be in use by readers
     void add(Path path, long dueMs, List<PooledFile> files) {
         items.add(new Item(path, dueMs, files.stream().filter(PooledFile::isOpen).toList()));
     }
@@ -54,23 +54,23 @@ final class Trash {
         return items.stream().anyMatch(item -> item.dueMs() <= nowMs && !item.isRead());
     }
 
-    /// Removes what is due, and leaves time to others. What somebody is reading waits until he is
-    /// done: his would be the thread that waits for the disk otherwise. What the disk refuses to
-    /// remove stays for the next start.
+    /// Deletes the files that are due, with throttling. Skips files that are being read, because
+    /// the reader's thread would otherwise block on the disk when it closes the file. A file that
+    /// cannot be deleted remains until the next start.
     void sweep(long nowMs) {
         var pace = new RemovalPace();
         for (var item : items) {
             if (closed) {
                 return;
             }
-            // Whoever takes it out of the queue removes it.
+            // The thread that dequeues an item deletes it.
             if (item.dueMs() <= nowMs && !item.isRead() && items.remove(item)) {
                 remove(item.path(), pace);
             }
         }
     }
 
-    /// Removes everything at once, for the room is needed. Whoever reads it still has it.
+    /// Deletes everything immediately, to free disk space. Reads in progress keep their open files.
     void sweepAll() {
         var pace = new RemovalPace();
         hurried = true;
@@ -83,7 +83,7 @@ final class Trash {
         }
     }
 
-    /// What is left stays for the next start. Any thread.
+    /// Stops deleting. The remaining files are deleted after the next start. Thread-safe.
     void close() {
         closed = true;
     }
@@ -97,7 +97,7 @@ final class Trash {
             }
             removeFile(path, pace);
         } catch (UncheckedIOException e) {
-            LOGGER.atWarn().addKeyValue("path", path).setCause(e).log("cannot remove");
+            LOGGER.atWarn().addKeyValue("path", path).setCause(e).log("failed to delete file");
         }
     }
 
@@ -113,9 +113,10 @@ final class Trash {
         }
     }
 
-    /// Returns how much is left: a piece at most, unless there was no time for it.
+    /// Truncates the file in chunks. Returns the remaining size, which is at most one chunk unless
+    /// the deleter was closed.
     private long cutDown(Path file, RemovalPace pace) {
-        // Or a crash gives the file its old name back, and not what was cut off.
+        // Otherwise a crash could restore the old name without the truncated data.
         disk.syncDirectory(file.getParent());
         try (var channel = disk.open(file)) {
             long left = channel.size();
@@ -141,7 +142,7 @@ final class Trash {
         }
     }
 
-    /// Removes a folder with little in it, and the files there.
+    /// Deletes a small directory and its files immediately.
     static void removeTree(Disk disk, Path path) {
         if (disk.isDirectory(path)) {
             disk.list(path).forEach(name -> removeTree(disk, path.resolve(name)));
@@ -149,7 +150,7 @@ final class Trash {
         disk.delete(path);
     }
 
-    /// Whether a file is the rest of a deletion or a replacement that was interrupted.
+    /// Returns true if the file was left by an interrupted deletion or replacement.
     static boolean isLeftover(String name) {
         return name.endsWith(SegmentNames.DELETED)
                 || name.endsWith(SegmentNames.CLEANED)

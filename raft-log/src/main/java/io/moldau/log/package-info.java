@@ -1,12 +1,10 @@
-/// The log of one partition, in Kafka's files.
+/// The log of one partition, stored in Kafka's file formats: append, read, truncation, leader
+/// epochs, producer state and recovery, and the log directory that holds many logs.
 ///
-/// What lives here: append, read, truncate, leader epochs, producer state, recovery, and the
-/// directory that holds many logs. What it may touch: one segment's files (`log.segment`), the
-/// batch format (`log.batch`), retention's decisions (`log.clean`) and the disk (`env`). Who calls
-/// it: the partition's own thread, and no other except where a method says so.
+/// A log is accessed only by its partition's shard thread, unless a method states otherwise.
 ///
-/// Source: the file formats of Apache Kafka, so that its tools read our folders and a user can
-/// leave as easily as they came.
+/// The file formats are those of Apache Kafka, so Kafka's tools can read the partition directories
+/// and users can migrate in either direction.
 @NullMarked
 package io.moldau.log;
 

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Compacts a log as the broker does, but on the caller's thread; and reads one that has gaps.
+/// Compacts a log on the calling thread in the same way as the broker, and reads logs that have
+/// gaps.
 final class CleanedLog {
     static final LogCleaner.Memory AMPLE = new LogCleaner.Memory(1 << 20, 64 * 1024, 0.9);
 
     private CleanedLog() {}
 
-    /// A record as it is read.
     record Found(long offset, String key, String value, long timestampMs) {
         @Override
         public String toString() {
@@ -27,7 +27,8 @@ final class CleanedLog {
         return clean(fixture, AMPLE);
     }
 
-    /// Flushes, compacts what is closed and writes down how far. Null when nothing was to be done.
+    /// Flushes the log, compacts its closed segments and writes the cleaner checkpoint. Returns
+    /// null if there was nothing to compact.
     static LogCleaner.Result clean(LogFixture fixture, LogCleaner.Memory memory) {
         fixture.log.flush();
         var cleaning = fixture.log.cleaning();
@@ -50,7 +51,7 @@ final class CleanedLog {
                 (group, cleaned) -> log.cleaning().replace(job, group, cleaned));
     }
 
-    /// All that a consumer would be given from the log's start on.
+    /// Returns all records from the log start offset.
     static List<Found> records(PartitionLog log) {
         return records(log, log.logStartOffset());
     }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A library is loaded once in a process, hence processes of their own.
+/// Runs in a child process, because a native library is loaded only once per process.
 class CodecsTest {
     @TempDir private Path root;
 

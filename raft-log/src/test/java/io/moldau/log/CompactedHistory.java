@@ -23,8 +23,9 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/// One random life of a compacted log on a hostile disk, told by a seed: of each key the last
-/// record that survived is there, at its offset, and nothing that was not written.
+/// One seeded random history of a compacted log on a faulty disk. Verifies that the last surviving
+/// record of each key is present at its offset, and that the log contains only records that were
+/// written.
 final class CompactedHistory {
     private static final Path ROOT = Path.of("/sim/log");
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -43,7 +44,7 @@ final class CompactedHistory {
     private final LogCleaner.Memory memory;
     private final TreeMap<Long, Written> written = new TreeMap<>();
 
-    /// Where batches end: between them a log may.
+    /// The batch boundaries, which are the valid log end offsets.
     private final List<Long> boundaries = new ArrayList<>(List.of(0L));
 
     private LogDirectory directory;
@@ -51,7 +52,7 @@ final class CompactedHistory {
     private long promised;
     private long stableEnd;
 
-    /// From here on nothing was compacted.
+    /// No record at or after this offset was compacted.
     private long cleanEnd;
 
     private boolean halfway;
@@ -77,15 +78,15 @@ final class CompactedHistory {
         memory = new LogCleaner.Memory(24 * (keys + 1), 4096, 0.9);
     }
 
-    /// Runs it to its end.
+    /// Runs the whole history.
     ///
-    /// @throws AssertionError what was promised is not so
+    /// @throws AssertionError if the log violates a guarantee
     void run() {
         open();
         int steps = 10 + random.nextInt(40);
         for (int i = 0; i < steps; i++) {
             if (random.nextInt(8) == 0) {
-                note("power fails soon");
+                note("schedule power failure");
                 disk.cutPowerAfter(random.nextInt(40));
             }
             try {
@@ -147,7 +148,7 @@ final class CompactedHistory {
         directory.checkpoint();
     }
 
-    /// Only what is not committed, and that is never compacted.
+    /// Truncates only uncommitted records, which are never compacted.
     private void truncate() {
         var possible = boundaries.stream().filter(b -> b >= stableEnd).toList();
         long offset = possible.get(random.nextInt(possible.size()));
@@ -163,7 +164,7 @@ final class CompactedHistory {
         long end = log.logEndOffset();
         stableEnd = Math.max(stableEnd, end - random.nextInt(4));
         stableEnd = Math.min(stableEnd, end);
-        note("clean what is stable up to " + stableEnd);
+        note("clean up to stable offset " + stableEnd);
         var job = log.cleaning().begin(clock.wallMs(), stableEnd);
         if (job == null) {
             return;
@@ -205,7 +206,7 @@ final class CompactedHistory {
     }
 
     private void stop(boolean ofTheMachine) {
-        note(ofTheMachine ? "the machine stops" : "the process stops");
+        note(ofTheMachine ? "machine crash" : "process kill");
         boolean whole = !ofTheMachine && !halfway;
         if (ofTheMachine) {
             disk.crash();
@@ -215,21 +216,21 @@ final class CompactedHistory {
         }
         open();
         long end = log.logEndOffset();
-        note("opened up to " + end);
+        note("reopened with log end offset " + end);
         long before = boundaries.getLast();
-        expect(end <= before && end >= promised, "ends at " + end + ", promised " + promised);
-        expect(boundaries.contains(end), "ends within a batch, at " + end);
-        expect(!whole || end == before, "ends at %s and not at %s".formatted(end, before));
+        expect(end <= before && end >= promised, "log end offset is " + end + ", flushed up to " + promised);
+        expect(boundaries.contains(end), "log ends inside a batch, at offset " + end);
+        expect(!whole || end == before, "log end offset is %s, expected %s".formatted(end, before));
         cutTo(end);
         halfway = false;
     }
 
     private void open() {
-        leftAside.clear(); // With the process.
+        leftAside.clear(); // Pending tasks are lost with the process.
         directory = LogDirectory.open(ROOT, disk, clock, 16);
         directory.workOn(leftAside::add);
         log = directory.openLog(PARTITION, ID, config);
-        directory.checkpoint(); // As every minute: before the first one, a gap may be Kafka's.
+        directory.checkpoint(); // Like the periodic one. Without it, recovery accepts gaps.
     }
 
     private void expect(boolean holds, String otherwise) {
@@ -249,16 +250,16 @@ final class CompactedHistory {
                             && (due.value() == null
                                     ? record.value() == null
                                     : due.value().equals(record.value())),
-                    "%s where %s was written".formatted(record, due));
+                    "read %s, expected %s".formatted(record, due));
         }
         for (var last : lastOfEachKey().entrySet()) {
             boolean deleted = written.get(last.getValue()).value() == null;
             expect(
                     deleted || found.containsKey(last.getValue()),
-                    "%s is gone from %s".formatted(last.getKey(), last.getValue()));
+                    "last record of key %s is missing at offset %s".formatted(last.getKey(), last.getValue()));
         }
         for (long offset = cleanEnd; offset < boundaries.getLast(); offset++) {
-            expect(found.containsKey(offset), "offset %s is gone".formatted(offset));
+            expect(found.containsKey(offset), "offset %s is missing".formatted(offset));
         }
     }
 

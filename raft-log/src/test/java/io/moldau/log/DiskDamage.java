@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The end of a [DiskHistory]: the disk does what no disk may do, and that must be found.
+/// The last step of a [DiskHistory]: corrupts flushed data or loses a write, and verifies that the
+/// log detects it.
 final class DiskDamage {
     private final DiskHistory history;
     private final DiskModel model;
@@ -29,7 +30,7 @@ final class DiskDamage {
         }
     }
 
-    /// At least one closed segment, and all of it flushed.
+    /// Appends and flushes. Returns true if the log then has at least one closed segment.
     private boolean closeSegments() {
         try {
             history.disk.clean();
@@ -42,7 +43,7 @@ final class DiskDamage {
             }
             return closed != null;
         } catch (UncheckedIOException e) {
-            throw new AssertionError("a healthy disk refused", e);
+            throw new AssertionError("I/O failed on a healthy disk", e);
         }
     }
 
@@ -59,7 +60,7 @@ final class DiskDamage {
                 ticket != null;
                 ticket = history.log.beginScrub(next)) {
             while (ticket.read(300)) {
-                // On, in small steps.
+                // Read in small steps.
             }
             ticket.close();
             var damage = history.log.completeScrub(ticket);
@@ -88,12 +89,12 @@ final class DiskDamage {
 
     private long rot(Path file, long from, long until) {
         long position = from + history.random.nextInt((int) (until - from));
-        history.note("bit rot at %s of %s".formatted(position, file.getFileName()));
+        history.note("flip a bit at position %s of %s".formatted(position, file.getFileName()));
         history.disk.flip(file, position, 1 << history.random.nextInt(8));
         return position;
     }
 
-    /// Not in a batch's first offset and leader epoch, which no checksum covers.
+    /// Flips a bit outside the base offset and leader epoch, which the CRC does not cover.
     private long rotWhereAChecksumIs(Path file) {
         var name = file.getFileName().toString();
         long base = Long.parseLong(name.substring(0, name.indexOf('.')));
@@ -118,11 +119,11 @@ final class DiskDamage {
                 found.stream()
                         .anyMatch(damage ->
                                 damage.file().equals(file) && damage.position() <= position),
-                "bit rot not found: %s",
+                "scrub missed the flipped bit: %s",
                 found);
     }
 
-    /// All that is before the damage is kept, and nothing else comes back.
+    /// Verifies that recovery keeps exactly the records before the corruption.
     private void rotAndRecover() {
         history.directory.checkpoint();
         history.directory.abandon();
@@ -136,12 +137,12 @@ final class DiskDamage {
         judge.unsure = true;
         long before = model.end;
         judge.afterStop(DiskJudge.Stop.KILL);
-        judge.expect(model.end < before, "rot at %s was taken for records", position);
+        judge.expect(model.end < before, "recovery missed the corruption at position %s", position);
     }
 
     private void strayWriteAndScrub() {
         boolean lost = history.random.nextBoolean();
-        history.note(lost ? "a write is lost" : "a write goes astray");
+        history.note(lost ? "a write is lost" : "a write is misdirected");
         if (lost) {
             history.disk.loseWrites(1, ".log");
         } else {
@@ -153,10 +154,10 @@ final class DiskDamage {
         append(16);
         history.log.flush();
         history.disk.evict();
-        judge.expect(readsRight() || !scrub().isEmpty(), "the stray write is not found");
+        judge.expect(readsRight() || !scrub().isEmpty(), "the lost or misdirected write was not detected");
     }
 
-    /// What was lost may have been what stood there anyhow.
+    /// Returns true if the log still matches the model. A lost write may have had no effect.
     private boolean readsRight() {
         try {
             judge.check();

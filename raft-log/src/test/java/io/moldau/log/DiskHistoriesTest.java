@@ -9,15 +9,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A log against a disk that does whatever a disk may do.
+/// Runs random histories of a log on a simulated disk with faults.
 ///
-/// `-Dmoldau.disk.histories=200000` runs as many; `-Dmoldau.disk.seed=7` tells one of them.
+/// `-Dmoldau.disk.histories=200000` sets the number of histories; `-Dmoldau.disk.seed=7` replays
+/// one.
 class DiskHistoriesTest {
     private static final long HISTORIES = Long.getLong("moldau.disk.histories", 1000);
     private static final long BUDGET = 3000;
 
-    /// What a flush promised is never lost, what an offset holds never changes, nothing is made up,
-    /// and damage is found.
+    /// Flushed records are never lost, the record at an offset never changes, no record appears
+    /// that was not written, and corruption is detected.
     @Test
     void holdsWhatItPromisesWhateverTheDiskDoes() {
         long first = Long.getLong("moldau.disk.seed", -1);
@@ -32,12 +33,12 @@ class DiskHistoriesTest {
         }
         double seconds = (System.nanoTime() - begin) / 1e9;
         System.out.printf(
-                "%s histories of a log on a hostile disk, %.0f a second%n",
+                "%s log histories on a faulty disk, %.0f per second%n",
                 HISTORIES, HISTORIES / seconds);
     }
 
-    /// Of each key the last record that survived is there, and nothing that was not written.
-    /// `-Dmoldau.disk.compacted=7` tells one.
+    /// The last surviving record of each key is present, and no record appears that was not
+    /// written. `-Dmoldau.disk.compacted=7` replays one history.
     @Test
     void keepsTheLastRecordOfEveryKeyWhateverTheDiskDoes() {
         long only = Long.getLong("moldau.disk.compacted", -1);

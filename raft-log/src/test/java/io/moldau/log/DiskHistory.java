@@ -21,8 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// One random life of a log on a hostile disk, told by a seed, and judged after every step by
-/// [DiskJudge].
+/// One seeded random history of a log on a faulty disk, verified by [DiskJudge] after every step.
 final class DiskHistory {
     static final Path ROOT = Path.of("/sim/log");
     static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -70,28 +69,28 @@ final class DiskHistory {
         bug.plant(this);
     }
 
-    /// Runs it to its end.
+    /// Runs the whole history.
     ///
-    /// @throws AssertionError what was promised is not so
+    /// @throws AssertionError if the log violates a guarantee
     void run() {
         open();
         int steps = 8 + random.nextInt(40);
         for (int i = 0; i < steps; i++) {
             if (random.nextInt(14) == 0) {
-                note("power fails soon");
+                note("schedule power failure");
                 disk.cutPowerAfter(random.nextInt(14));
             }
             step();
             workAside();
             if (disk.isPowerCut()) {
-                note("power is cut");
+                note("power failure");
                 reopenAfter(DiskJudge.Stop.CRASH);
             }
             judge.check();
         }
         if (random.nextInt(3) == 0) {
             disk.cutPowerAfter(Integer.MAX_VALUE);
-            leftAside.forEach(Runnable::run); // Damage to files on their way out is none.
+            leftAside.forEach(Runnable::run); // So that only live files are corrupted.
             new DiskDamage(this, judge).inflict();
         }
     }
@@ -100,7 +99,7 @@ final class DiskHistory {
         trace.add(what);
     }
 
-    /// A thread beside the log's comes to some of what it was left, sooner or later.
+    /// Simulates the background thread by running a random number of the pending tasks.
     private void workAside() {
         while (!leftAside.isEmpty() && aside.nextInt(3) != 0) {
             leftAside.removeFirst().run();
@@ -133,7 +132,7 @@ final class DiskHistory {
         }
     }
 
-    // What a partition's thread does.
+    // Operations of the shard thread.
 
     private ByteBuffer batch(long offset, int ofEpoch, int producer, int sequence) {
         var batch = TestBatches.batch().at(offset, ofEpoch);
@@ -175,11 +174,11 @@ final class DiskHistory {
         clock.advance(random.nextInt(30));
         try {
             var result = log.append(records, mode, epoch, clock.wallMs());
-            judge.expect(result instanceof Appended, "refused: %s", result);
+            judge.expect(result instanceof Appended, "append rejected: %s", result);
             model.add(parsed(records));
         } catch (UncheckedIOException e) {
             note("append failed: " + e.getMessage());
-            if (disk.isPowerCut()) { // Nobody knows how far it came.
+            if (disk.isPowerCut()) { // The batch may or may not have been written.
                 model.add(parsed(stamped(records, mode)));
             } else if (syncFailed || random.nextBoolean()) {
                 disk.clean();
@@ -222,7 +221,7 @@ final class DiskHistory {
             return;
         }
         var last = known.getLast();
-        note("send again " + last.base());
+        note("retry batch at " + last.base());
         var result =
                 log.append(
                         ByteBuffer.wrap(last.bytes().clone()),
@@ -231,7 +230,7 @@ final class DiskHistory {
                         clock.wallMs());
         judge.expect(
                 result instanceof Duplicate again && again.baseOffset() == last.base(),
-                "sent again: %s",
+                "retry was not detected as a duplicate: %s",
                 result);
     }
 
@@ -298,7 +297,7 @@ final class DiskHistory {
 
     private void startAnew() {
         long offset = random.nextInt((int) model.end + 6);
-        note("start anew at " + offset);
+        note("truncate fully and start at " + offset);
         judge.startMax = Math.max(judge.startMax, model.end);
         model.promised = 0;
         model.startPromised = 0;
@@ -330,14 +329,14 @@ final class DiskHistory {
         try {
             log.maintain(clock.wallMs(), model.boundary(random.nextInt(101)));
             note("retention to " + log.logStartOffset());
-            judge.expect(log.logStartOffset() >= model.start, "log start fell");
+            judge.expect(log.logStartOffset() >= model.start, "log start offset decreased");
             model.start = log.logStartOffset();
         } catch (UncheckedIOException e) {
             interrupted(e);
         }
     }
 
-    /// Whoever owns a log gives it up when the disk refuses.
+    /// Reopens the log after an I/O failure, as the broker does.
     private void interrupted(UncheckedIOException e) {
         note("failed: " + e.getMessage());
         judge.unsure = true;
@@ -349,19 +348,19 @@ final class DiskHistory {
 
     private void fillDisk() {
         long room = random.nextInt(400);
-        note("room for " + room + " bytes");
+        note("limit free space to " + room + " bytes");
         disk.setFreeBytes(room);
     }
 
     private void failSync() {
-        note("syncs fail");
+        note("inject fsync failure");
         disk.failSyncs(1 + random.nextInt(2));
         beginFlush();
         finishFlush();
         disk.failSyncs(0);
     }
 
-    // What becomes of the process and the machine.
+    // Process and machine failures.
 
     private void stop(DiskJudge.Stop how) {
         var done = how;
@@ -395,7 +394,7 @@ final class DiskHistory {
         disk.clean();
         disk.failSyncs(0);
         if (how == DiskJudge.Stop.CLEAN && random.nextBoolean()) {
-            note("and the machine, too");
+            note("machine crash after the shutdown");
             stop = DiskJudge.Stop.CRASH;
         }
         if (stop == DiskJudge.Stop.CRASH) {
@@ -416,10 +415,10 @@ final class DiskHistory {
         }
         try {
             open();
-            judge.expect(!disk.isPowerCut(), "the power is cut");
+            judge.expect(!disk.isPowerCut(), "power failure");
         } catch (UncheckedIOException | AssertionError e) {
             judge.expect(disk.isPowerCut(), "cannot open: %s", e);
-            note("power is cut while opening");
+            note("power failure while opening");
             judge.unsure |= stop != DiskJudge.Stop.CRASH;
             disk.crash();
             open();
@@ -433,26 +432,25 @@ final class DiskHistory {
     void open() {
         ticket = null;
         syncFailed = false;
-        leftAside.clear(); // With the process.
+        leftAside.clear(); // Pending tasks are lost with the process.
         directory = LogDirectory.open(ROOT, disk, clock, 16);
         directory.workOn(leftAside::add);
         log = directory.openLog(PARTITION, ID, config);
     }
 
-    /// Everything but the records themselves may be half there after an accident that the file
-    /// system is to blame for.
+    /// Truncates a random file other than a segment, as a file system fault might.
     private void tearSomeSmallFile() {
         var files = new ArrayList<Path>();
         disk.list(ROOT).stream().map(ROOT::resolve).forEach(files::add);
         disk.list(FOLDER).stream().map(FOLDER::resolve).forEach(files::add);
-        // Nor records that are on their way out: the machine's end may bring them back.
+        // Also exclude segments that await deletion, because a machine crash may restore them.
         files.removeIf(file -> file.toString().contains(".log") || disk.isDirectory(file));
-        // Without the topic id they are nobody's records.
+        // Without the topic id, the records would belong to no topic.
         files.remove(FOLDER.resolve(PartitionMetadata.FILE));
         files.remove(FOLDER.resolve(SyncFailure.FILE));
         var file = files.get(random.nextInt(files.size()));
         long size = random.nextInt((int) disk.size(file) + 1);
-        if (file.toString().endsWith("index")) { // Whole entries that are lost cannot be missed.
+        if (file.toString().endsWith("index")) { // The loss of whole entries is undetectable.
             size = size % 4 == 0 ? 0 : size;
         }
         note("torn: " + file.getFileName() + " to " + size);

@@ -17,13 +17,13 @@ final class DiskJudge {
     private final DiskHistory history;
     private final DiskModel model;
 
-    /// An order was interrupted: it may have been carried out, in part or not at all.
+    /// True if an operation was interrupted and may have taken effect fully, partly or not at all.
     boolean unsure;
 
-    /// Where a log may begin anew because of an interrupted order; -1 for none.
+    /// The target offset of an interrupted full truncation; -1 if there is none.
     long anewAt = -1;
 
-    /// The largest log start that somebody asked for.
+    /// The largest log start offset that was requested.
     long startMax;
 
     DiskJudge(DiskHistory history) {
@@ -38,7 +38,7 @@ final class DiskJudge {
         }
     }
 
-    /// The log was opened again.
+    /// Verifies the log after it was reopened, and updates the model with the permitted losses.
     void afterStop(Stop stop) {
         var log = history.log;
         long start = log.logStartOffset();
@@ -47,22 +47,22 @@ final class DiskJudge {
         if (start == anewAt && end == anewAt) {
             model.emptyAt(anewAt);
         } else if (stop == Stop.CRASH || unsure) {
-            expect(end <= model.end, "ends at %s, there were only %s", end, model.end);
-            expect(end >= model.promised, "ends at %s, promised %s", end, model.promised);
-            expect(model.isBoundary(end) || start == end, "ends within a batch, at %s", end);
+            expect(end <= model.end, "log end offset is %s, but records were written only up to %s", end, model.end);
+            expect(end >= model.promised, "log end offset is %s, but records were flushed up to %s", end, model.promised);
+            expect(model.isBoundary(end) || start == end, "log ends inside a batch, at offset %s", end);
             model.cutTo(end);
             believeEpochs();
         } else {
-            expect(end == model.end, "ends at %s and not at %s", end, model.end);
+            expect(end == model.end, "log end offset is %s, expected %s", end, model.end);
         }
         expect(
                 start >= Math.min(model.startPromised, end),
-                "starts at %s, promised %s",
+                "log start offset is %s, but %s was checkpointed",
                 start,
                 model.startPromised);
         expect(
                 start <= Math.max(model.start, startMax),
-                "starts at %s, was %s",
+                "log start offset is %s, was %s",
                 start,
                 model.start);
         expect(
@@ -70,13 +70,13 @@ final class DiskJudge {
                         || unsure
                         || start == model.start
                         || start >= model.startPromised,
-                "starts at %s, was %s",
+                "log start offset is %s, was %s",
                 start,
                 model.start);
         long mark = log.highWatermark();
         expect(
                 mark <= Math.max(history.highestWatermark, start) && mark <= end,
-                "high watermark %s",
+                "invalid high watermark %s",
                 mark);
         history.highestWatermark = Math.max(history.highestWatermark, start);
         model.start = start;
@@ -89,9 +89,9 @@ final class DiskJudge {
         checkTimes();
     }
 
-    /// Of a batch that was not flushed all may have arrived but for the leader epoch, which no
-    /// checksum covers. Where what is there instead is no lower than the epoch before, nobody can
-    /// know.
+    /// Adopts undetectably torn epochs into the model. An unflushed batch may be complete except
+    /// for its leader epoch, which the CRC does not cover. The log cannot detect that if the value
+    /// is not lower than the previous epoch.
     private void believeEpochs() {
         int before = -1;
         for (int i = 0; i < model.batches.size(); i++) {
@@ -107,15 +107,15 @@ final class DiskJudge {
         }
     }
 
-    /// What must hold at any time.
+    /// Verifies the invariants that must hold after every step.
     void check() {
         var log = history.log;
         expect(
                 log.logStartOffset() == model.start,
-                "start %s is not %s",
+                "log start offset is %s, expected %s",
                 log.logStartOffset(),
                 model.start);
-        expect(log.logEndOffset() == model.end, "end %s is not %s", log.logEndOffset(), model.end);
+        expect(log.logEndOffset() == model.end, "log end offset is %s, expected %s", log.logEndOffset(), model.end);
         checkRecords(model.start, 1 << 20);
         if (history.random.nextInt(4) == 0) {
             checkRecords(model.boundary(history.random.nextInt(101)), 150);
@@ -133,7 +133,7 @@ final class DiskJudge {
         while (next < model.end) {
             var read = history.log.read(next, Long.MAX_VALUE, maxBytes, true);
             if (read.slice() == null) {
-                break; // Only a gap is left.
+                break; // Only a gap remains.
             }
             var bytes = LogFixture.bytes(read);
             int before = index;
@@ -146,10 +146,10 @@ final class DiskJudge {
             expect(index > before, "no batch at %s", next);
             expect(
                     index < expected.size() || !bytes.hasRemaining(),
-                    "more than was written at %s",
+                    "unexpected bytes after the last batch, at offset %s",
                     next);
         }
-        expect(index == expected.size(), "%s of %s batches are left", index, expected.size());
+        expect(index == expected.size(), "read only %s of %s batches", index, expected.size());
     }
 
     private void compare(ByteBuffer bytes, DiskModel.Batch batch) {
@@ -157,7 +157,7 @@ final class DiskJudge {
         var found = bytes.slice(bytes.position(), length);
         expect(
                 found.equals(ByteBuffer.wrap(batch.bytes())),
-                "other bytes in the batch at %s",
+                "the batch at offset %s has different bytes",
                 batch.base());
         bytes.position(bytes.position() + length);
     }
@@ -168,7 +168,7 @@ final class DiskJudge {
             int found = history.log.epochOf(offset).orElse(-1);
             expect(
                     found == batch.epoch(),
-                    "epoch %s at %s, written %s",
+                    "epoch is %s at offset %s, expected %s",
                     found,
                     offset,
                     batch.epoch());
@@ -176,7 +176,7 @@ final class DiskJudge {
             long due = model.endOf(batch.epoch());
             expect(
                     end.endOffset() == due,
-                    "epoch %s ends at %s, not at %s",
+                    "epoch %s should end at %s, but ends at %s",
                     batch.epoch(),
                     due,
                     end);
@@ -189,10 +189,10 @@ final class DiskJudge {
         var views = history.log.activeProducers();
         for (var view : views) {
             Integer last = all.get(view.producerId());
-            expect(last != null || model.start > 0, "producer %s is made up", view.producerId());
+            expect(last != null || model.start > 0, "producer %s never wrote to the log", view.producerId());
             expect(
                     last == null || last == view.lastSequence(),
-                    "producer %s at sequence %s, not %s",
+                    "producer %s has last sequence %s, expected %s",
                     view.producerId(),
                     view.lastSequence(),
                     last);
@@ -200,7 +200,7 @@ final class DiskJudge {
         for (var producer : due.keySet()) {
             expect(
                     views.stream().anyMatch(view -> view.producerId() == producer),
-                    "producer %s is forgotten",
+                    "producer %s is missing",
                     producer);
         }
     }
@@ -219,14 +219,14 @@ final class DiskJudge {
         expect(
                 found.isPresent() == due.isPresent()
                         && (found.isEmpty() || found.get().offset() == due.getAsLong()),
-                "time %s is at %s, not at %s",
+                "lookup of timestamp %s returned %s, expected %s",
                 wanted,
                 found,
                 due);
         var latest = history.log.maxTimestamp();
         expect(
                 latest.isPresent() && latest.get().offset() == model.latest().getAsLong(),
-                "the youngest is at %s, not at %s",
+                "the largest timestamp is at %s, expected %s",
                 latest,
                 model.latest());
     }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// What a log must hold, kept in the dullest way: a list of batches, byte for byte.
+/// A reference model of a log: a list of batches with their exact bytes.
 final class DiskModel {
-    /// @param bytes as they were stamped
-    /// @param timestamps of its records, in their order
-    /// @param producer -1 when it has none
+    /// @param bytes the batch with its offset and epoch assigned
+    /// @param timestamps the record timestamps, in offset order
+    /// @param producer the producer id, or -1 if there is none
     @SuppressWarnings("ArrayRecordComponent") // Never compared as a whole.
     record Batch(
             long base,
@@ -28,10 +28,10 @@ final class DiskModel {
     long start;
     long end;
 
-    /// Offsets below it must survive whatever the disk is allowed to do.
+    /// The flushed offset. Records below it must survive every permitted disk fault.
     long promised;
 
-    /// The log start below which a crash must not go back.
+    /// The checkpointed log start offset. A crash must not lower the log start offset below it.
     long startPromised;
 
     void add(Batch batch) {
@@ -39,7 +39,7 @@ final class DiskModel {
         end = batch.last() + 1;
     }
 
-    /// The batch has that epoch, whatever was written.
+    /// Overwrites the leader epoch of a batch.
     void setEpoch(int index, int epoch) {
         var batch = batches.get(index);
         var bytes = batch.bytes().clone();
@@ -70,7 +70,7 @@ final class DiskModel {
         startPromised = 0;
     }
 
-    /// As [#restartAt], or a log that was cut there and begins there.
+    /// Like [#restartAt], but also covers a log that was truncated to `offset` and starts there.
     void emptyAt(long offset) {
         cutTo(offset);
         start = offset;
@@ -78,7 +78,8 @@ final class DiskModel {
         startPromised = 0;
     }
 
-    /// Whether a log may end at `offset`: between two batches, or where it began.
+    /// Returns true if `offset` is a valid log end offset: a batch boundary or the log start
+    /// offset.
     boolean isBoundary(long offset) {
         return offset == end
                 || offset == start
@@ -86,7 +87,7 @@ final class DiskModel {
                         .anyMatch(batch -> batch.base() == offset || batch.last() + 1 == offset);
     }
 
-    /// A boundary that is about `percent` of the way from the start to the end.
+    /// Returns a batch boundary about `percent` of the way from the start to the end.
     long boundary(int percent) {
         long wanted = start + (end - start) * percent / 100;
         long found = start;
@@ -98,12 +99,12 @@ final class DiskModel {
         return percent >= 100 ? end : found;
     }
 
-    /// The batches of which something is at or behind `offset`.
+    /// Returns the batches that have a record at or after `offset`.
     List<Batch> from(long offset) {
         return batches.stream().filter(batch -> batch.last() >= offset).toList();
     }
 
-    /// The last sequence of each producer, as far as its batch is at or behind `offset`.
+    /// Returns the last sequence number of each producer that has a batch at or after `offset`.
     Map<Long, Integer> sequences(long offset) {
         var last = new HashMap<Long, Integer>();
         for (var batch : batches) {
@@ -114,7 +115,7 @@ final class DiskModel {
         return last;
     }
 
-    /// The first record that is not older than `timestamp`.
+    /// Returns the offset of the first record whose timestamp is at least `timestamp`.
     OptionalLong firstNotBefore(long timestamp) {
         for (var batch : from(start)) {
             for (int i = 0; i < batch.timestamps().length; i++) {
@@ -126,7 +127,7 @@ final class DiskModel {
         return OptionalLong.empty();
     }
 
-    /// The first of the records with the largest time stamp.
+    /// Returns the offset of the first record with the largest timestamp.
     OptionalLong latest() {
         long largest = -1;
         long offset = -1;
@@ -141,7 +142,7 @@ final class DiskModel {
         return offset < 0 ? OptionalLong.empty() : OptionalLong.of(offset);
     }
 
-    /// Where `epoch` ends: at the first batch of a later one, or at the log's end.
+    /// Returns the end offset of `epoch`: the first batch of a later epoch, or the log end offset.
     long endOf(int epoch) {
         return batches.stream()
                 .filter(batch -> batch.epoch() > epoch)

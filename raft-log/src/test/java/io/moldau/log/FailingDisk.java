@@ -7,7 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A disk that goes away at the nth change of a name, and before it is made.
+/// A disk that fails every directory operation after a given number have succeeded.
 final class FailingDisk implements Disk {
     private final Disk disk;
     private long changesLeft = Long.MAX_VALUE;
@@ -16,7 +16,7 @@ final class FailingDisk implements Disk {
         this.disk = disk;
     }
 
-    /// @param changes how many succeed from now on
+    /// @param changes the number of operations that still succeed
     void failAfter(long changes) {
         changesLeft = changes;
     }
@@ -27,7 +27,7 @@ final class FailingDisk implements Disk {
 
     private void change() {
         if (changesLeft <= 0) {
-            throw new UncheckedIOException(new IOException("the disk is gone"));
+            throw new UncheckedIOException(new IOException("injected disk failure"));
         }
         changesLeft--;
     }

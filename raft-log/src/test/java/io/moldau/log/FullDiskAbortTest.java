@@ -15,8 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/// The end of a transaction may be the last thing that fits on a disk, and the list of those that
-/// were aborted does not any more.
+/// Tests an abort marker that still fits on the disk when its transaction index entry does not.
 class FullDiskAbortTest {
     private static final Path ROOT = Path.of("/sim/log");
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);

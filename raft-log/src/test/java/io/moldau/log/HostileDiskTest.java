@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each of these was found by [DiskHistoriesTest], or by reading for it, and has been mended.
+/// Regression tests for bugs that [DiskHistoriesTest], or code review for it, found.
 class HostileDiskTest {
     private static final Path ROOT = Path.of("/sim/log");
     private static final int BATCH_BYTES = batchOf(3).remaining();
     private static final int SEEDS = 30;
 
     private static SimDisk disk(long seed) {
-        long spread = seed * 0x9E3779B97F4A7C15L; // What small seeds draw first is all the same.
+        long spread = seed * 0x9E3779B97F4A7C15L; // Small seeds share their first random values.
         return new SimDisk(spread).with(DiskFault.SEPARATE_DIRECTORIES).mount(ROOT);
     }
 
@@ -43,14 +43,15 @@ class HostileDiskTest {
         }
     }
 
-    /// Their old names came back with the machine, and not their records: the log ended there.
+    /// A crash restored the names of deleted segments without their records, and recovery ended the
+    /// log there.
     @Test
     void segmentsThatWentUnflushedAreNoGapBeforeFlushedOnes() {
         for (int seed = 0; seed < SEEDS; seed++) {
             // given
             var disk = disk(seed);
             var fixture = fixture(disk);
-            fixture.directory().workOn(new ArrayDeque<Runnable>()::add); // Nobody comes to it.
+            fixture.directory().workOn(new ArrayDeque<Runnable>()::add); // Tasks never run.
             fixture.append(2, 3);
             fixture.log.flush();
             fixture.append(6, 3);
@@ -66,7 +67,7 @@ class HostileDiskTest {
         }
     }
 
-    /// The last number of "orders 0 15" read as 1: all behind was taken for not there.
+    /// The last number of "orders 0 15" was read as 1, and all later records were ignored.
     @Test
     void doesNotBelieveACheckpointThatIsTornWithinItsLastNumber() throws Exception {
         // given
@@ -104,7 +105,8 @@ class HostileDiskTest {
         assertThat(fixture.values(0)).hasSize(15);
     }
 
-    /// The cache still shows what a failed sync may have dropped, also to the next process.
+    /// The page cache still serves data that a failed fsync may have dropped, even to the next
+    /// process.
     @Test
     void writesOnceMoreWhatAFailedSyncMayHaveDropped() {
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -127,8 +129,8 @@ class HostileDiskTest {
         }
     }
 
-    /// Found by the simulation, seeds 50103872 and 900059105: a full disk had refused the mark, so
-    /// the next process believed the cache.
+    /// Simulation seeds 50103872 and 900059105: the marker could not be written to a full disk, so
+    /// the next process trusted the page cache.
     @Test
     void marksAFailedSyncThoughTheDiskIsFull() {
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -137,7 +139,7 @@ class HostileDiskTest {
             var fixture = fixture(disk);
             fixture.append(1, 3);
             var flush = fixture.log.beginFlush();
-            disk.setFreeBytes(Integer.MIN_VALUE); // What the flush itself gives back is too little.
+            disk.setFreeBytes(Integer.MIN_VALUE); // Still full after the flush frees space.
             disk.failSyncs(1);
             assertThatThrownBy(flush::sync).isInstanceOf(UncheckedIOException.class);
             disk.kill();
@@ -154,7 +156,8 @@ class HostileDiskTest {
         }
     }
 
-    /// The names of folder and file, and which epoch the records are of.
+    /// Covers the directory entries of the partition and its segment, and the leader epoch
+    /// checkpoint.
     @Test
     void syncsWhatAKilledProcessHadNot() {
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -176,8 +179,8 @@ class HostileDiskTest {
         }
     }
 
-    /// The time index of a segment that was closed by a process that was killed lacked its end, and
-    /// nobody looked at the segment again.
+    /// After a process kill, the time index of a rolled segment lacked its last entry and was never
+    /// rebuilt.
     @Test
     void knowsTheYoungestRecordOfASegmentThatWasRecovered() {
         // given
@@ -199,7 +202,7 @@ class HostileDiskTest {
                 .hasValueSatisfying(found -> assertThat(found.offset()).isZero());
     }
 
-    /// Of the records that are left: a younger one may lie before the log start.
+    /// A record below the log start offset may have a larger timestamp, and must be ignored.
     @Test
     void findsTheYoungestRecordBehindTheLogStart() {
         // given
@@ -215,8 +218,8 @@ class HostileDiskTest {
                 .hasValueSatisfying(found -> assertThat(found.offset()).isEqualTo(5));
     }
 
-    /// A crash brought back the snapshot of what had been truncated; the log had grown beyond it
-    /// meanwhile, with other records.
+    /// A crash restored the snapshot of truncated records after the log had grown past that offset
+    /// with other records.
     @Test
     void knowsProducersByTheRecordsThatAreThereNotByThoseThatWere() {
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -243,8 +246,8 @@ class HostileDiskTest {
         return TestBatches.batch().producer(5, 0, sequence).records(1).build();
     }
 
-    /// The records stood in the file already when the index could not be written: a second batch
-    /// got the same offsets.
+    /// The batch was already in the segment when the index write failed, so the next batch got the
+    /// same offsets.
     @Test
     void isAsItWasWhenTheDiskIsFullForAnIndex() {
         for (int room = 0; room < 4_000; room += 50) {
@@ -263,7 +266,7 @@ class HostileDiskTest {
             assertThat(fixture.log.logEndOffset()).isEqualTo(end + 3);
             assertThat(fixture.values(0)).hasSize((int) end + 3);
             fixture.reopenAfterKill();
-            assertThat(fixture.values(0)).as("room for %s", room).hasSize((int) end + 3);
+            assertThat(fixture.values(0)).as("%s free bytes", room).hasSize((int) end + 3);
         }
     }
 
@@ -278,7 +281,8 @@ class HostileDiskTest {
         }
     }
 
-    /// The piece of a batch that did not fit was cut when the segment was closed, after its flush.
+    /// The partial batch of a failed append was truncated only when the segment was rolled, after
+    /// its flush.
     @Test
     void servesNoPieceOfABatchThatDidNotFit() {
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -326,7 +330,7 @@ class HostileDiskTest {
         }
     }
 
-    /// A process may end between two steps of a truncation (disk history 10111004).
+    /// A process may be killed between two steps of a truncation (disk history 10111004).
     @Test
     void doesNotGetBackWhatWasGivenUpHalfway() {
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -351,8 +355,8 @@ class HostileDiskTest {
         }
     }
 
-    /// What was known of producers when the log ended before its start came back, and with it what
-    /// they are to send next (disk history 30023585).
+    /// When the log ended before its start offset, a crash restored the old producer state,
+    /// including the expected sequence numbers (disk history 30023585).
     @Test
     void doesNotRememberProducersOfRecordsThatAreLostBehindTheLogStart() {
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A partition's folder as Apache Kafka 4.3.1 left it when it was killed: three segments, of which
-/// the last has preallocated indexes; plain, committed, aborted and open transactions.
+/// Tests compatibility with a partition directory left by a killed Apache Kafka 4.3.1 broker. It
+/// has three segments, the last with preallocated indexes, and contains non-transactional records
+/// and committed, aborted and open transactions.
 class KafkaFolderTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Uuid KAFKAS_ID = Uuid.fromString("h-uyW3_QReW2BpQO7pSdJg");
@@ -46,7 +47,7 @@ class KafkaFolderTest {
                     "15=anna stays open",
                     "16=last");
 
-    /// As its topic was configured.
+    /// The configuration that the topic had in Kafka.
     private static final LogConfig CONFIG =
             LogConfig.defaults()
                     .with("retention.ms", "-1")
@@ -79,7 +80,7 @@ class KafkaFolderTest {
         }
     }
 
-    /// What an operator does: copies the folder, and starts.
+    /// Copies Kafka's directory and opens it, as an operator would.
     private PartitionLog copied() throws Exception {
         var folder = Files.createDirectories(root.resolve("orders-0"));
         try (var files = Files.list(kafkas())) {
@@ -90,12 +91,12 @@ class KafkaFolderTest {
         return directory.openLog(ORDERS, KAFKAS_ID, CONFIG);
     }
 
-    /// What replication does: the same records, one segment after the other.
+    /// Appends Kafka's batches to a new log, as a follower would.
     private PartitionLog replicated() throws Exception {
         var log = directory.openLog(ORDERS, KAFKAS_ID, CONFIG);
         for (var name : kafkasFiles(".log").keySet()) {
             var bytes = ByteBuffer.wrap(Files.readAllBytes(kafkas().resolve(name)));
-            while (bytes.hasRemaining()) { // As they came, batch by batch.
+            while (bytes.hasRemaining()) { // One batch at a time.
                 int size = bytes.getInt(bytes.position() + 8) + 12;
                 var batch = bytes.slice(bytes.position(), size);
                 log.append(batch, AppendMode.REPLICA, 0, NOW);
@@ -193,7 +194,7 @@ class KafkaFolderTest {
         assertThat(log.endOffsetFor(0).endOffset()).isEqualTo(17);
     }
 
-    /// Who leaves finds Kafka's own files.
+    /// Users must be able to migrate back to Kafka.
     @Test
     void theSameRecordsMakeTheSameFilesHere() throws Exception {
         var log = replicated();
@@ -208,7 +209,7 @@ class KafkaFolderTest {
         }
         for (var suffix : List.of(".index", ".timeindex")) {
             var closed = kafkasFiles(suffix);
-            closed.remove("00000000000000000014" + suffix); // Preallocated there.
+            closed.remove("00000000000000000014" + suffix); // Kafka preallocated it.
             var here = files(ours, suffix);
             here.remove("00000000000000000014" + suffix);
             assertThat(here).usingRecursiveComparison().isEqualTo(closed);

@@ -12,16 +12,15 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Records pass through the log without leaving garbage: what an append or a read allocates does
-/// not grow with the number of records.
+/// Verifies that the memory allocated by an append or a read does not grow with the number of
+/// records.
 class LogAllocationTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int ROUNDS = 400;
     private static final int FEW = 10;
     private static final int MANY = 1_000;
 
-    /// One byte for two records would be seen; a larger index and what the JVM does beside is not
-    /// counted as one.
+    /// Detects one byte per two records, but tolerates index growth and unrelated JVM allocations.
     private static final double BYTES_PER_RECORD_MAX = 0.5;
 
     @TempDir private Path folder;

@@ -34,7 +34,7 @@ class LogCleaningPropertyTest {
                     .with("file.delete.delay.ms", "1000")
                     .with("delete.retention.ms", Integer.toString(RETENTION_MS));
 
-    /// A record to be: negative for a tombstone of that key.
+    /// A record to append: a value or a tombstone for the key.
     record Draft(int key, boolean tombstone) {}
 
     sealed interface Step {
@@ -83,7 +83,7 @@ class LogCleaningPropertyTest {
         return step.list().ofMinSize(8).ofMaxSize(60);
     }
 
-    /// A batch of the dull model: its records by offset, and from when on its tombstones may go.
+    /// A batch of the reference model: its records by offset, and its delete horizon.
     private static final class Batch {
         final TreeMap<Long, String> keys = new TreeMap<>();
         final Map<Long, String> values = new HashMap<>();
@@ -96,7 +96,7 @@ class LogCleaningPropertyTest {
         final Map<Integer, ByteBuffer> lastSent = new HashMap<>();
         long end;
 
-        /// The dull way: of each key below `limit` the last record.
+        /// Naive compaction: keeps the last record of each key below `limit`.
         void clean(long limit, long nowMs) {
             var last = new HashMap<String, Long>();
             for (var batch : batches) {
@@ -129,8 +129,8 @@ class LogCleaningPropertyTest {
         }
     }
 
-    /// What remains is what the dull computation leaves, in order, whatever codecs, producers,
-    /// segment ends, stops and crashes there were; and the last batch of each producer is known.
+    /// The log matches the reference model for any codecs, producers, segment boundaries, restarts
+    /// and crashes, and the last batch of each producer is still detected as a duplicate.
     @Property(tries = 100)
     void leavesWhatTheDullComputationLeaves(
             @ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
@@ -149,8 +149,8 @@ class LogCleaningPropertyTest {
         fixture.close();
     }
 
-    /// With memory for three keys it takes many rounds. Every record that is left is the one that
-    /// was written at its offset, and of each key the last one is there.
+    /// With memory for three keys, compaction takes many rounds. Every remaining record is the one
+    /// written at its offset, and the last record of each key is present.
     @Property(tries = 100)
     void neverLosesALastValueHoweverLittleMemoryThereIs(
             @ForAll("steps") List<Step> steps, @ForAll long diskSeed) {

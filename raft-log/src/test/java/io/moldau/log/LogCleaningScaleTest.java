@@ -15,8 +15,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A log of many keys, on the real disk: what a round of compaction costs, and that its memory is
-/// bounded however many keys there are.
+/// Compacts a log with many keys on the real disk. Measures the cost of each round and verifies
+/// that memory is bounded for any number of keys.
 ///
 /// System properties: `moldau.clean.keys` (20,000; each is written twice),
 /// `moldau.clean.value.bytes` (100), `moldau.clean.map.bytes` (a third of what the keys would
@@ -49,7 +49,7 @@ class LogCleaningScaleTest {
 
         assertThat(kept).isEqualTo(KEYS);
         System.out.printf(
-                "%s rounds, %s keys, %s MB for their map, in a heap of at most %s MB%n",
+                "%s rounds, %s keys, %s MB offset map, maximum heap %s MB%n",
                 rounds, kept, MAP_BYTES >> 20, Runtime.getRuntime().maxMemory() >> 20);
         fixture.close();
     }
@@ -82,7 +82,7 @@ class LogCleaningScaleTest {
         return result;
     }
 
-    /// Every key twice, in an order of no pattern, and one segment behind them that stays open.
+    /// Writes every key twice in a scattered order, and then rolls the segment.
     private static void fill(LogFixture fixture) {
         var random = new Random(3);
         var buffer = ByteBuffer.allocate(2 * BATCH_BYTES);

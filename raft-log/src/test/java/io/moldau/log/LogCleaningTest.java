@@ -16,8 +16,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What a log with gaps is to those who read it, and what a cleaner does with what not everybody
-/// writes.
+/// Tests reads of a compacted log, and compaction of corrupt and transactional records.
 class LogCleaningTest {
     private static final Path ROOT = Path.of("/sim/log");
     private static final LogConfig CONFIG =
@@ -44,7 +43,7 @@ class LogCleaningTest {
         fixture.append(batch.build());
     }
 
-    /// From here on one batch a segment.
+    /// Appends a batch in its own segment. All later batches also get their own segment.
     private void putAlone(String... keys) {
         next();
         put(keys);
@@ -95,7 +94,7 @@ class LogCleaningTest {
                         assertThat(found.timestampMs()).isEqualTo(left.getLast().timestampMs()));
     }
 
-    /// Whole batches, as replication sends them, from any offset at which a follower may stand.
+    /// Replicates whole batches, starting at various follower offsets.
     @Test
     void aFollowerHasTheSameRecordsInTheEnd() {
         for (int i = 0; i < 20; i++) {
@@ -198,8 +197,8 @@ class LogCleaningTest {
         assertThat(disk.list(fixture.folder())).noneMatch(name -> name.endsWith(".cleaned"));
     }
 
-    /// No checksum covers a batch's first offset: compacted with a wrong one, other records of the
-    /// key would be taken for older ones.
+    /// The CRC does not cover the base offset. With a corrupt one, compaction could mistake newer
+    /// records of the key for older ones.
     @Test
     void anOffsetThatHasRottenIsFoundAndNotCopied() {
         for (int i = 0; i < 10; i++) {
@@ -272,11 +271,11 @@ class LogCleaningTest {
         replica(marker(7, true));
         next();
         put("w");
-        CleanedLog.clean(fixture); // The first record goes; its marker may still have a reader.
+        CleanedLog.clean(fixture); // Removes the first record, but keeps its marker.
         assertThat(CleanedLog.records(fixture.log)).anyMatch(record -> record.offset() == 1);
 
         put("w");
-        CleanedLog.clean(fixture); // Now the marker marks nothing.
+        CleanedLog.clean(fixture); // The marker has no records now.
         assertThat(CleanedLog.records(fixture.log)).anyMatch(record -> record.offset() == 1);
 
         fixture.clock.advance(1_001);

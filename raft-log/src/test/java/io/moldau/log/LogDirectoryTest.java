@@ -96,7 +96,7 @@ class LogDirectoryTest {
             }
 
             // then
-            assertThat(openDescriptors()).isLessThanOrEqualTo(16 + 2); // And the lock.
+            assertThat(openDescriptors()).isLessThanOrEqualTo(16 + 2); // Plus the lock file.
             for (var log : logs) {
                 var read = log.read(0, Long.MAX_VALUE, 1 << 20, true);
                 assertThat(LogFixture.bytes(read).remaining()).isEqualTo(3 * 83);
@@ -120,7 +120,7 @@ class LogDirectoryTest {
             }
 
             // then
-            assertThat(openDescriptors()).isEqualTo(1); // The lock.
+            assertThat(openDescriptors()).isEqualTo(1); // The lock file.
         }
     }
 
@@ -142,7 +142,7 @@ class LogDirectoryTest {
         }
     }
 
-    /// Whoever closed a removed file would wait for the disk.
+    /// Otherwise the reader that closes the deleted file would block on the disk.
     @Test
     void aDeletedLogStaysReadableAndIsRemovedWhenTheLastReaderIsDone() throws Exception {
         // given
@@ -242,7 +242,7 @@ class LogDirectoryTest {
         directory(10).abandon();
 
         // when
-        directory(10).close(); // Without having opened the log.
+        directory(10).close(); // The log was never opened.
 
         // then
         try (var directory = directory(10)) {
@@ -322,7 +322,8 @@ class LogDirectoryTest {
         assertThat(again.openLog(partition(0), ID, CONFIG).logStartOffset()).isEqualTo(4);
     }
 
-    /// A partition that moved away and back, or a topic that was made again under its name.
+    /// Covers a partition that was reassigned away and back, and a topic recreated with the same
+    /// name.
     @ParameterizedTest
     @ValueSource(longs = {7, 8})
     void aLogThatIsMadeAgainKnowsNothingOfTheFormerOneEvenAfterACrash(long newTopic) {
@@ -353,7 +354,7 @@ class LogDirectoryTest {
         assertThat(reopened.highWatermark()).isZero();
     }
 
-    /// Its log start is known, and the segment behind it never reached the disk.
+    /// The log start offset was checkpointed, but the segment never reached the disk.
     @Test
     void aLogThatLostAllItsSegmentsHasNothingToFlushAndSaysSo() {
         // given
@@ -377,7 +378,7 @@ class LogDirectoryTest {
         assertThat(reopened.flushDue(System.currentTimeMillis())).isFalse();
     }
 
-    /// The disk lost what it had confirmed, and what came in its place never reached it.
+    /// The disk lost flushed records, and the records that replaced them were never flushed.
     @Test
     void trustsNothingBecauseOfWhatWasFlushedBeforeTheDiskLostIt() throws Exception {
         // given
@@ -406,7 +407,7 @@ class LogDirectoryTest {
         assertThat(points.get(partition(0))).isZero();
     }
 
-    /// A killed process had made the files, and the next one flushed what they hold.
+    /// A killed process created the files, and the next process flushed them.
     @Property(tries = 50)
     void whatWasFlushedSurvivesWhoeverMadeTheFiles(@ForAll long diskSeed) {
         // given

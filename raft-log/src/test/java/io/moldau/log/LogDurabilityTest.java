@@ -14,14 +14,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a sync that fails, and one that is not asked for, mean for a log.
+/// Tests fsync failures, and the flushes that a log requests by itself.
 class LogDurabilityTest {
     private static final Path ROOT = Path.of("/data");
 
     private boolean syncFails;
     private final Disk disk = refusingToSync(new SimDisk(1));
 
-    /// New names are part of a log's first flush, so it is the sync of its folder that fails.
+    /// Fails directory syncs, which are part of a log's first flush.
     private Disk refusingToSync(Disk healthy) {
         return (Disk)
                 Proxy.newProxyInstance(
@@ -39,7 +39,7 @@ class LogDurabilityTest {
                         });
     }
 
-    /// Two records are appended, not flushed, and the disk is well again.
+    /// Returns a log with two records whose flush failed. The disk is healthy again.
     private LogFixture whoseSyncFailed() {
         var fixture = new LogFixture(ROOT, disk, LogConfig.defaults());
         fixture.append(1, 2);
@@ -75,7 +75,7 @@ class LogDurabilityTest {
                                         LogFixture.ORDERS_ID,
                                         LogConfig.defaults()))
                 .isInstanceOf(UncheckedIOException.class)
-                .hasMessageContaining("stays closed until the node starts again");
+                .hasMessageContaining("stays closed until the node restarts");
     }
 
     @Test

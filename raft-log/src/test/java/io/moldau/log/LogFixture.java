@@ -12,7 +12,7 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/// One log directory with one log in it, and a clock that stands still until it is told otherwise.
+/// A log directory with one log and a manually advanced clock.
 final class LogFixture implements AutoCloseable {
     static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     static final Uuid ORDERS_ID = new Uuid(7, 11);
@@ -53,7 +53,7 @@ final class LogFixture implements AutoCloseable {
         return root.resolve("orders-0");
     }
 
-    /// The names in the log's folder that end so, in order.
+    /// Returns the sorted names of the files in the partition directory that end with `suffix`.
     List<String> files(String suffix) throws IOException {
         try (var files = Files.list(folder())) {
             return files.map(file -> file.getFileName().toString())
@@ -68,7 +68,7 @@ final class LogFixture implements AutoCloseable {
         open();
     }
 
-    /// As kill -9 would: what was written is there, and nothing else was done.
+    /// Reopens the log as after `kill -9`: written data is present, but no shutdown work was done.
     void reopenAfterKill() {
         directory.abandon();
         open();
@@ -84,7 +84,7 @@ final class LogFixture implements AutoCloseable {
         }
     }
 
-    /// All records from `offset` on, as `offset=value`.
+    /// Returns all records from `offset`, as `offset=value`.
     List<String> values(long offset) {
         var all = new ArrayList<String>();
         long next = offset;

@@ -20,7 +20,7 @@ class LogLookupPropertyTest {
 
     private record Stamped(long timestampMs, long offset) {}
 
-    /// Times that mostly rise, as they do.
+    /// Appends records with mostly increasing timestamps, as in real workloads.
     private static List<Stamped> fill(LogFixture fixture, Random random, int batches) {
         var records = new ArrayList<Stamped>();
         for (int i = 0; i < batches; i++) {
@@ -93,7 +93,7 @@ class LogLookupPropertyTest {
         assertFindsYoungest(fixture, records, 0);
         fixture.reopenCleanly();
         assertFindsYoungest(fixture, records, 0);
-        long start = random.nextInt(records.size()); // In the middle of a batch, maybe.
+        long start = random.nextInt(records.size()); // May be inside a batch.
         fixture.log.advanceLogStart(start);
         assertFindsYoungest(fixture, records, start);
     }

@@ -62,7 +62,7 @@ class LogRecoveryTest {
             fixture.open();
 
             // then
-            assertThat(fixture.log.logEndOffset()).as("cut at %s", size).isEqualTo(6);
+            assertThat(fixture.log.logEndOffset()).as("truncated to %s bytes", size).isEqualTo(6);
             assertThat(Files.size(segment(0))).isEqualTo(good);
         }
         fixture.append(batchOf("next"));
@@ -116,7 +116,7 @@ class LogRecoveryTest {
         assertThat(fixture.values(0)).hasSize(9);
     }
 
-    /// A batch's first offset lies outside its checksum.
+    /// The CRC does not cover the base offset.
     @Test
     void cutsWhereAFlippedBitMovedABatchToAnotherOffset() throws Exception {
         // given
@@ -153,7 +153,8 @@ class LogRecoveryTest {
         assertThat(fixture.values(8)).containsExactly("8=v2", "9=next");
     }
 
-    /// Found by PartitionLogPropertyTest: the end of one file was lost, the next file was not.
+    /// Found by [PartitionLogPropertyTest]: the end of one segment was lost, but the next segment
+    /// survived.
     @Test
     void leavesNoGapWhenWholeBatchesOfAFullSegmentAreLost() throws Exception {
         // given
@@ -182,7 +183,7 @@ class LogRecoveryTest {
         fixture.log.flush();
         fixture.directory().checkpoint();
         fixture.directory().abandon();
-        flip(segment(0), 70); // Would be found out if it were read.
+        flip(segment(0), 70); // Recovery would detect this if it read the segment.
 
         // when
         fixture.open();
@@ -239,7 +240,7 @@ class LogRecoveryTest {
         assertThat(fixture.folder().resolve("00000000000000000000.index")).isNotEmptyFile();
     }
 
-    /// What a crash loses of an index need not be its end (disk history 20043431).
+    /// A crash may tear any part of an index, not only its end (disk history 20043431).
     @Test
     void findsRecordsByTimeThoughTheFirstTimeIsTorn() throws Exception {
         // given
@@ -253,7 +254,7 @@ class LogRecoveryTest {
         long second = fixture.clock.wallMs() - 180;
         fixture.log.flush();
         fixture.directory().checkpoint();
-        fixture.reopenAfterKill(); // Which writes the indexes.
+        fixture.reopenAfterKill(); // Recovery writes the indexes.
         fixture.directory().abandon();
         try (var times = new RandomAccessFile(file(".timeindex"), "rw")) {
             times.write(new byte[Long.BYTES]);
@@ -267,8 +268,8 @@ class LogRecoveryTest {
                 .hasValueSatisfying(found -> assertThat(found.offset()).isEqualTo(3));
     }
 
-    /// The index of times was as it had been before an earlier start, that of offsets was not (disk
-    /// history 40001857).
+    /// A crash reverted the time index to an older version, but not the offset index (disk history
+    /// 40001857).
     @Test
     void findsTheYoungestRecordThoughTheIndexesAreOfDifferentDays() throws Exception {
         // given
@@ -283,13 +284,13 @@ class LogRecoveryTest {
         }
         fixture.log.flush();
         fixture.directory().checkpoint();
-        fixture.reopenAfterKill(); // Which writes the indexes.
+        fixture.reopenAfterKill(); // Recovery writes the indexes.
         fixture.directory().abandon();
         assertThat(file(".index")).hasSize(8);
         try (var times = new RandomAccessFile(file(".timeindex"), "rw")) {
             times.writeLong(1000);
             times.writeInt(0);
-            times.writeLong(9000); // Of a record that was truncated.
+            times.writeLong(9000); // Entry of a truncated record.
             times.writeInt(3);
         }
 
@@ -301,7 +302,8 @@ class LogRecoveryTest {
                 .hasValueSatisfying(found -> assertThat(found.offset()).isEqualTo(1));
     }
 
-    /// Closed while a flush was under way, it became one that says nothing (disk history 70081069).
+    /// Closing the log during a flush replaced a corrupt epoch checkpoint with an empty one (disk
+    /// history 70081069).
     @Test
     void doesNotWriteEpochsThatItCouldNotRead() throws Exception {
         // given

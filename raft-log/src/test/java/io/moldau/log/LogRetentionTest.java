@@ -61,7 +61,7 @@ class LogRetentionTest {
         assertThat(fixture.values(40)).hasSize(10);
     }
 
-    /// An earlier crash may have torn what a snapshot has of them (disk history 7018650).
+    /// An earlier crash may have torn the producer snapshot (disk history 7018650).
     @Test
     void remembersTheProducersOfRecordsThatGoThoughTheirSnapshotIsIllegible() throws Exception {
         // given
@@ -85,7 +85,7 @@ class LogRetentionTest {
         assertThat(fixture.append(fromProducer())).isInstanceOf(AppendResult.Duplicate.class);
     }
 
-    /// An earlier crash may have taken the snapshot between two segments, and left an older one
+    /// An earlier crash may have lost the snapshot at a segment boundary and left only an older one
     /// (disk history 20005188).
     @Test
     void remembersTheProducersOfRecordsThatGoThoughTheLatestSnapshotIsOlder() throws Exception {
@@ -112,8 +112,8 @@ class LogRetentionTest {
         assertThat(fixture.append(fromProducer())).isInstanceOf(AppendResult.Duplicate.class);
     }
 
-    /// A crash took the latest snapshot, but brought back an older one that retention had removed
-    /// with its segment (disk history 110048299).
+    /// A crash lost the latest snapshot, but restored an older one that retention had deleted with
+    /// its segment (disk history 110048299).
     @Test
     void doesNotKnowAProducerAsItWasBeforeRecordsThatAreGone() throws Exception {
         // given
@@ -266,7 +266,7 @@ class LogRetentionTest {
         fixture.clock.advance(5_000);
         maintain();
         assertThat(fixture.files(".log")).hasSize(1);
-        fixture.clock.advance(1_010); // The batch's last record is 9 ms younger than its first.
+        fixture.clock.advance(1_010); // The last record is 9 ms newer than the first.
         maintain();
 
         // then
@@ -296,7 +296,7 @@ class LogRetentionTest {
         // given
         reconfigure("segment.bytes", "1000000");
 
-        // when: a record every 100 ms, kept for a second
+        // when: one record every 100 ms, with a retention of one second
         for (int i = 0; i < 50; i++) {
             fixture.append(1, 1);
             fixture.clock.advance(100);

@@ -23,7 +23,8 @@ class LogScrubTest {
     @TempDir Path root;
     private LogFixture fixture;
 
-    /// Two batches of three records to a segment: 0 to 6, 6 to 12, and 12 to 15, which is open.
+    /// Each segment holds two batches of three records: 0 to 6, 6 to 12, and the active segment 12
+    /// to 15.
     @BeforeEach
     void open() {
         var config = LogConfig.defaults().with("segment.bytes", Integer.toString(2 * BATCH_BYTES));
@@ -73,7 +74,8 @@ class LogScrubTest {
         assertThat(scrub()).isEmpty();
     }
 
-    /// Every byte of a batch counts: what the checksum leaves out is compared with what is known.
+    /// Every byte of a batch is verified: fields outside the CRC are compared with their expected
+    /// values.
     @Test
     void findsAFlippedBitAnywhereInAClosedSegment() throws Exception {
         var good = Files.readAllBytes(segment(6));
@@ -120,7 +122,7 @@ class LogScrubTest {
         assertThat(found).extracting(LogDamage::file).containsExactly(segment(0));
     }
 
-    /// What is left is whole, and yet not all.
+    /// The remaining batches are valid, but some are missing.
     @Test
     void findsThatAClosedSegmentEndsBetweenTwoBatches() throws Exception {
         // given
@@ -147,7 +149,7 @@ class LogScrubTest {
     @Test
     void leavesAloneWhatIsNotYetDurable() {
         // given
-        fixture.append(2, 3); // Closes the segment at 12.
+        fixture.append(2, 3); // Rolls the segment at offset 12.
 
         // when
         var ticket = fixture.log.beginScrub(12);
@@ -156,7 +158,7 @@ class LogScrubTest {
         assertThat(ticket).isNull();
     }
 
-    /// The records of a small topic may lie in one segment for months.
+    /// A low-volume topic may keep the same active segment for months.
     @Test
     void findsAFlippedBitInTheDurablePartOfTheLastSegment() throws Exception {
         // given
@@ -222,7 +224,7 @@ class LogScrubTest {
                 .isEqualTo(new LogDamage(segment(12), 0, 12, -1, "wrong CRC"));
     }
 
-    /// A process may end before the cluster has heard of it (seed 5008757).
+    /// The process may be killed before it reports the loss to the cluster (seed 5008757).
     @Test
     void tellsOfACutAgainAndAgainUntilTheClusterKnows() throws Exception {
         // given
@@ -246,7 +248,8 @@ class LogScrubTest {
         assertThat(fixture.log.damageAtOpening()).isNull();
     }
 
-    /// It was durable, and that says nothing of whether the others have it (seed 71032325).
+    /// The lost records were flushed, which does not imply that they were committed (seed
+    /// 71032325).
     @Test
     void whatACutTookIsNotTakenForCommittedOnceOtherRecordsStandThere() throws Exception {
         // given
@@ -265,15 +268,15 @@ class LogScrubTest {
         assertThat(fixture.log.highWatermark()).isZero();
     }
 
-    /// The epochs are read from the records then, and one of these says not where the next begins
-    /// (seed 70042004).
+    /// The epochs are then rebuilt from the batches, one of which has a corrupt length (seed
+    /// 70042004).
     @Test
     void opensWhereTheEpochsAreLostAndARecordHasRotted() throws Exception {
         // given
         fixture.directory().checkpoint();
         fixture.directory().abandon();
         Files.writeString(fixture.folder().resolve(EpochCache.FILE), "torn");
-        flip(segment(6), BATCH_BYTES + 8); // How long the batch is.
+        flip(segment(6), BATCH_BYTES + 8); // The batch length field.
 
         // when
         fixture.open();

@@ -21,7 +21,7 @@ import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Interleaved transactions, truncations and crashes, beside a list of batches.
+/// Compares a log with a reference model under interleaved transactions, truncations and crashes.
 class LogTransactionsPropertyTest {
     private static final int PRODUCERS = 4;
     private static final LogConfig CONFIG =
@@ -76,9 +76,9 @@ class LogTransactionsPropertyTest {
         return step.list().ofMinSize(5).ofMaxSize(80);
     }
 
-    /// One batch of the dull model. A batch without values is a marker.
+    /// A batch of the reference model. A batch without values is a marker.
     ///
-    /// @param producer -1 for a plain batch
+    /// @param producer -1 for a non-transactional batch
     private record Batch(
             int producer,
             int epoch,
@@ -95,19 +95,19 @@ class LogTransactionsPropertyTest {
         }
     }
 
-    /// What the records say when one looks at all of them.
+    /// The reference model, which derives the transaction state by scanning all batches.
     private static final class Model {
         final List<Batch> batches = new ArrayList<>();
         long start;
 
-        /// After a crash nothing may be known of what lies before the first segment.
+        /// After a crash, the state of batches before the first segment may be lost.
         long rememberedFrom;
 
         long end() {
             return batches.isEmpty() ? 0 : batches.getLast().endOffset();
         }
 
-        /// The same with what a crash may have taken from memory gone.
+        /// Returns a copy without the state that a crash may have lost.
         Model forgetful(long firstSegment) {
             var other = new Model();
             other.batches.addAll(batches);
@@ -121,7 +121,7 @@ class LogTransactionsPropertyTest {
             start = Math.min(start, offset);
         }
 
-        /// The producer's next epoch and sequence.
+        /// Returns the producer's next epoch and sequence number.
         int[] next(int producer) {
             int epoch = 0;
             int sequence = 0;
@@ -138,7 +138,7 @@ class LogTransactionsPropertyTest {
             return new int[] {epoch, sequence};
         }
 
-        /// First offset of the producer's open transaction; -1 when there is none.
+        /// Returns the first offset of the producer's open transaction, or -1 if there is none.
         long openSince(int producer) {
             long since = -1;
             for (var batch : batches) {
@@ -158,7 +158,7 @@ class LogTransactionsPropertyTest {
             return Math.max(stable, start);
         }
 
-        /// Every committed value from `from` on, one after the other.
+        /// Returns all committed values from `from`, in offset order.
         List<String> committed(long from) {
             var values = new ArrayList<String>();
             long stable = stableOffset();
@@ -188,8 +188,8 @@ class LogTransactionsPropertyTest {
         }
     }
 
-    /// Whatever happens, a reader of committed records sees what a look at all records would let it
-    /// see, from wherever it begins and however small its steps are.
+    /// A `read_committed` consumer sees the same records as the model, from any start offset and
+    /// with any fetch size.
     @Property(tries = 200)
     void showsReadersOfCommittedRecordsWhatTheMarkersSay(
             @ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
@@ -292,7 +292,7 @@ class LogTransactionsPropertyTest {
         model.batches.add(new Batch(end.producer(), epoch, -1, offset, List.of(), end.commits()));
     }
 
-    /// What Kafka's own consumer makes of the answers.
+    /// Returns the values that Kafka's consumer extracts from the fetch responses.
     private static List<String> committed(LogFixture fixture, long from, int maxBytes) {
         var consumer = new CommittedReader();
         for (long next = from; next < stableOffset(fixture); ) {
@@ -319,7 +319,7 @@ class LogTransactionsPropertyTest {
                 .toList();
     }
 
-    /// The same records arrive at a follower as its leader has them, and it shows the same.
+    /// A follower that replicates the leader's records has the same transaction state.
     @Property(tries = 100)
     void aFollowerShowsTheSame(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var leader = new LogFixture(Path.of("/sim/log"), new SimDisk(diskSeed), CONFIG);
@@ -335,7 +335,7 @@ class LogTransactionsPropertyTest {
                 case Step.Kill() -> follower.reopenAfterKill();
                 case Step.Restart() -> replicate(leader, follower);
                 case Step.Truncate _, Step.Flush _, Step.Crash _, Step.Forget _ -> {
-                    // The other property's business.
+                    // Covered by the other property.
                 }
             }
         }

@@ -291,7 +291,7 @@ class LogTransactionsTest {
 
     @Test
     void findsTheEndOfATransactionThatLiesBelowTheLogStart() {
-        // given: a snapshot with the transaction open, and its marker behind that
+        // given: a snapshot in which the transaction is open, followed by its marker
         fixture.log.reconfigure(fixture.log.config().with("segment.bytes", "300"));
         send(ANNA, 0, 0, 2);
         fixture.append(2, 5);
@@ -376,7 +376,7 @@ class LogTransactionsTest {
         assertThat(fixture.log.activeProducers().getFirst().currentTxnStartOffset()).isZero();
     }
 
-    /// The log did not open any more. Simulated seed 60011654.
+    /// The log failed to open. Simulation seed 60011654.
     @Test
     void opensAfterAKillThoughRecordsBeforeATransactionHaveRotted() throws Exception {
         // given
@@ -394,7 +394,7 @@ class LogTransactionsTest {
             Files.delete(fixture.folder().resolve(snapshot));
         }
         try (var file = new RandomAccessFile(firstSegment().toFile(), "rw")) {
-            file.seek(16); // The format's version.
+            file.seek(16); // The magic byte.
             file.write(18);
         }
         fixture.open();

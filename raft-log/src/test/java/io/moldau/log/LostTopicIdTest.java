@@ -14,8 +14,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/// The machine's end may take a folder's topic id and leave its records. A topic that is made again
-/// under the same name must not begin with them.
+/// A machine crash may lose the topic id of a partition directory but keep its records. A topic
+/// recreated with the same name must not inherit them.
 class LostTopicIdTest {
     private static final Path ROOT = Path.of("/sim/log");
     private static final Path FOLDER = ROOT.resolve("orders-0");
@@ -76,7 +76,8 @@ class LostTopicIdTest {
         assertThat(disk.list(ROOT)).noneMatch(name -> name.endsWith("-stray"));
     }
 
-    /// The id was durable before the flush returned, so that it is damaged now, not lost.
+    /// The id was durable when the flush returned, so an unreadable id is corrupt rather than never
+    /// written.
     @Test
     void flushedRecordsStayThoughTheIdIsDamaged() throws Exception {
         // given
@@ -96,7 +97,7 @@ class LostTopicIdTest {
         assertThat(PartitionMetadata.read(disk, FOLDER)).isEqualTo(FIRST);
     }
 
-    /// Whatever the disk keeps of what was not synced.
+    /// Holds regardless of which unsynced writes survive.
     @Property(tries = 200)
     void aTopicThatIsMadeAgainBeginsEmptyAndKeepsWhatItFlushes(@ForAll long seed) {
         // given
@@ -116,7 +117,7 @@ class LostTopicIdTest {
         assertThat(directory(disk).openLog(ORDERS, NEXT, CONFIG).logEndOffset()).isEqualTo(3);
     }
 
-    /// An empty log was closed in order, and then the machine went down without the id.
+    /// An empty log was closed cleanly, and then a machine crash lost its topic id.
     @Property(tries = 100)
     void whatIsFlushedAfterAnEmptyLogWasClosedStays(@ForAll long seed) {
         // given

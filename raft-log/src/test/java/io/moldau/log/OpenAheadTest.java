@@ -23,7 +23,7 @@ class OpenAheadTest {
         return LogDirectory.open(root, Clock.system(), 10);
     }
 
-    /// Two batches to a segment.
+    /// Each segment holds two batches.
     private static void append(PartitionLog log, int batches) {
         for (int i = 0; i < batches; i++) {
             log.append(batchOf(3), AppendMode.CLIENT, 0, System.currentTimeMillis());
@@ -43,7 +43,7 @@ class OpenAheadTest {
 
         // when
         try (var directory = directory()) {
-            // then: the segments from 12 and from 18 on.
+            // then: the segments with base offsets 12 and 18
             assertThat(directory.bytesToRecover(ORDERS)).isEqualTo(3L * BATCH_BYTES);
             directory.openAhead(ORDERS, ID, CONFIG);
             assertThat(directory.bytesToRecover(ORDERS)).isZero();

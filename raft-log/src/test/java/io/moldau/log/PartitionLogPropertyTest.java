@@ -63,7 +63,7 @@ class PartitionLogPropertyTest {
         return step.list().ofMinSize(5).ofMaxSize(60);
     }
 
-    /// The dull model: one string for each record, and where each batch begins.
+    /// The reference model: one string per record, and the base offset of each batch.
     private static final class Model {
         final List<String> values = new ArrayList<>();
         final List<Integer> batchStarts = new ArrayList<>();
@@ -79,7 +79,7 @@ class PartitionLogPropertyTest {
             flushed = Math.min(flushed, end);
         }
 
-        /// The batch boundary that is `percent` of the way from the start to the end.
+        /// Returns the batch boundary that is `percent` of the way from the start to the end.
         int boundary(int percent) {
             long wanted = start + (values.size() - start) * percent / 100;
             return batchStarts.stream()
@@ -89,8 +89,8 @@ class PartitionLogPropertyTest {
         }
     }
 
-    /// A crash never takes back an offset that a flush had promised, never leaves a gap, and never
-    /// makes up a record; whatever else happens, a list of strings could not do better.
+    /// A crash never loses a flushed record, leaves a gap or produces a record that was not
+    /// written. Otherwise the log behaves like a list of strings.
     @Property(tries = 200)
     void holdsWhatAListWouldHold(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var disk = new SimDisk(diskSeed);
@@ -166,12 +166,12 @@ class PartitionLogPropertyTest {
         assertThat(end).isBetween(model.flushed, (long) model.values.size());
         model.cutTo(end);
         model.start = fixture.log.logStartOffset();
-        // Where the records went with which it began, new ones take their offsets.
+        // If the records at the log start offset were lost, new records reuse their offsets.
         model.checkpointedStart = Math.min(model.checkpointedStart, end);
         assertThat(model.start).isGreaterThanOrEqualTo(model.checkpointedStart);
     }
 
-    /// Sent again after any crash, an idempotent producer's batches are there once.
+    /// Retries after any crash do not duplicate an idempotent producer's batches.
     @Property(tries = 100)
     void neverHoldsAProducersBatchTwice(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var disk = new SimDisk(diskSeed);
@@ -184,13 +184,13 @@ class PartitionLogPropertyTest {
                 case Step.Flush() -> fixture.log.flush();
                 case Step.Checkpoint() -> fixture.directory().checkpoint();
                 case Step.Kill(), Step.Crash() -> {
-                    fixture.log.flush(); // What is acknowledged is flushed, in this cluster.
+                    fixture.log.flush(); // Here, acknowledged records are always flushed.
                     disk.crash();
                     fixture.open();
                 }
                 case Step.Restart() -> fixture.reopenCleanly();
                 case Step.Truncate(_), Step.Forget(_) -> {
-                    // Not what this property is about.
+                    // Not covered by this property.
                 }
             }
             for (int again = Math.max(0, sequence - 5); again < sequence; again++) {

@@ -228,8 +228,8 @@ class PartitionLogTest {
         assertThat(fixture.values(1)).containsExactly(far + "=x");
     }
 
-    /// Nobody has led in a later epoch than the leader who sends them. Taken, they would be in the
-    /// way of every leader to come.
+    /// No batch can have a later epoch than the leader that sends it. Accepting one would block
+    /// appends from future leaders.
     @Test
     void refusesRecordsOfALaterEpochThanTheirLeaders() {
         // given
@@ -246,7 +246,8 @@ class PartitionLogTest {
         assertThat(log().logEndOffset()).isZero();
     }
 
-    /// A leader that wrote nothing follows one with records of the epoch before.
+    /// A leader that wrote no records becomes the follower of one that has records of an earlier
+    /// epoch.
     @Test
     void forgetsAnEpochWithoutRecordsWhenOlderRecordsArrive() {
         // given
@@ -274,7 +275,7 @@ class PartitionLogTest {
         assertThat(((Appended) result).logAppendTimeMs()).isEqualTo(fixture.clock.wallMs());
         assertThat(log().maxTimestamp())
                 .contains(new TimestampOffset(fixture.clock.wallMs(), 0, EPOCH));
-        assertThat(fixture.values(0)).hasSize(2); // The reader checks the CRC.
+        assertThat(fixture.values(0)).hasSize(2); // Reading verifies the CRC.
     }
 
     @Test
@@ -402,7 +403,7 @@ class PartitionLogTest {
         assertThat(log().epochOf(2)).isEqualTo(OptionalInt.of(4));
     }
 
-    /// Classic bug 9, KAFKA-16541: the machine went down while the file was written.
+    /// Classic bug 9, KAFKA-16541: the machine crashed while the checkpoint was being written.
     @ParameterizedTest
     @ValueSource(strings = {"", "0\n", "0\n2\n0 0\n", "0\n2\n0 0\n4", "0\n2\n0 0\n4 \u0000"})
     void readsEpochsFromTheRecordsWhenTheirFileIsTorn(String left) throws Exception {

@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.function.BiPredicate;
 
-/// Bugs that a log could have, played by a disk that does not hear some of its orders, or by an
-/// owner who calls it wrongly. A judge that finds none of them proves nothing.
+/// Bugs that a log could have, simulated by a disk that ignores some operations or by a caller that
+/// misuses the log. They verify that the checker detects such bugs.
 enum PlantedLogBug {
     NONE,
     NAMES_OF_SEGMENTS_ARE_NOT_SYNCED(deaf(DiskOrder.SYNC_DIRECTORY, "orders-0")),
@@ -51,7 +51,7 @@ enum PlantedLogBug {
             try {
                 ticket.sync();
             } catch (UncheckedIOException e) {
-                history.note("tried again after: " + e.getMessage());
+                history.note("retried after: " + e.getMessage());
                 history.disk.failSyncs(0);
                 ticket.sync();
             }
@@ -71,7 +71,7 @@ enum PlantedLogBug {
         }
     };
 
-    @SuppressWarnings("ImmutableEnumChecker") // A lambda that keeps nothing.
+    @SuppressWarnings("ImmutableEnumChecker") // The lambda is stateless.
     private final BiPredicate<DiskOrder, Path> unheard;
 
     PlantedLogBug() {

@@ -153,7 +153,7 @@ class ProducerStatesTest {
         assertThat(send(2, 120, 1)).isInstanceOf(Appended.class);
     }
 
-    /// Classic bug 12, from a snapshot and what was written after it.
+    /// Classic bug 12, with the state rebuilt from a snapshot and the batches after it.
     @Test
     void stillKnowsTenBatchesAfterAKillAndARoll() {
         // given

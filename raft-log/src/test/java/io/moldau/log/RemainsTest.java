@@ -12,8 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a copy gets of a log in which a bit has flipped, where nobody else has the records: five
-/// batches of three.
+/// Tests replication from the only replica of a log, with five batches of three records, after a
+/// bit has flipped.
 class RemainsTest {
     private static final int BATCH_BYTES = batchOf(3).remaining();
     private static final int RECORDS = 15;
@@ -55,7 +55,8 @@ class RemainsTest {
         }
     }
 
-    /// Batches without records; all others are what was written, where it was.
+    /// Returns the number of empty batches in the copy, and asserts that all other batches are
+    /// unchanged.
     private int lostOf(ByteBuffer written) {
         int lost = 0;
         var copied = bytesOf(copy.log.readWhole(0, 1 << 20));

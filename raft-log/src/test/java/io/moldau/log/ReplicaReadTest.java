@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a leader needs of its log, and a follower after a restart.
+/// Tests the reads that a leader uses for replication, and the high watermark after a restart.
 class ReplicaReadTest {
     @TempDir Path root;
     private LogFixture fixture;

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What consumers are given of a log in which a batch's first offset has rotted: no checksum covers
-/// it, and a consumer takes it for its position.
+/// Tests a log in which a batch has a corrupt base offset. The CRC does not cover that field, and a
+/// consumer would adopt it as its position.
 class RottenOffsetTest {
     private static final int BATCH_BYTES = TestBatches.batchOf(3).remaining();
     private static final int BATCHES = 200;
@@ -103,7 +103,7 @@ class RottenOffsetTest {
         assertThatThrownBy(() -> read(3 * ROTTEN, 1 << 20)).isInstanceOf(DamagedLogException.class);
     }
 
-    /// Seed 84043892 of the simulation: what a node had written itself was believed for ever.
+    /// Simulation seed 84043892: a node never validated batches that it had written itself.
     @Test
     void whatRotsWhileItsNodeRunsIsNotGivenEither() {
         // given
@@ -116,7 +116,7 @@ class RottenOffsetTest {
         assertThat(read.limit()).isEqualTo(2 * BATCH_BYTES);
     }
 
-    /// Seed 95022500 of the simulation.
+    /// Simulation seed 95022500.
     @Test
     void aSearchForWhatIsNotFlushedDoesNotEndAtARottenBatchBeforeIt() {
         // given
@@ -128,7 +128,7 @@ class RottenOffsetTest {
                 .isInstanceOf(DamagedLogException.class);
     }
 
-    /// It still holds the offset that is asked for, at another record.
+    /// The corrupt batch still contains the fetch offset, but at a different record.
     @Test
     void aBatchThatIsReadAloneIsHeldAgainstTheNextOne() {
         // given
@@ -149,7 +149,7 @@ class RottenOffsetTest {
                 .isInstanceOf(DamagedLogException.class);
     }
 
-    /// It was led to another place, and took away what had been committed long ago.
+    /// A corrupt offset misled the truncation, which then removed committed records.
     @Test
     void aCutTakesAwayWhatIsBehindItAndNothingElse() {
         for (int bit = 0; bit < Long.SIZE; bit++) {
@@ -178,14 +178,14 @@ class RottenOffsetTest {
 
                 // then
                 assertThat(fixture.log.sizeBytes())
-                        .as("bit %s, cut at batch %s", bit, cut)
+                        .as("bit %s, truncated at batch %s", bit, cut)
                         .isEqualTo(left * BATCH_BYTES);
             }
         }
     }
 
-    /// Its producers are known up to its end, and a repair had nothing to cut there: the log was
-    /// found damaged again and again.
+    /// The producer state was complete up to the log end offset, so a repair had nothing to
+    /// truncate and the corruption was reported repeatedly.
     @Test
     void aLogWhoseLastBatchHasRottenTakesMore() {
         // given
@@ -200,8 +200,8 @@ class RottenOffsetTest {
         assertThat(fixture.log.logEndOffset()).isEqualTo(3 * BATCHES + 3);
     }
 
-    /// The index was written anew up to there, for the youngest record was an old one, and led
-    /// whoever looked for later records to the last entry that it had.
+    /// The record with the largest timestamp was an early one, so the truncation rebuilt the index,
+    /// but only up to the corrupt batch. Lookups of later offsets then returned its last entry.
     @Test
     void aTruncationLeavesNoIndexThatEndsAtTheRottenBatch() {
         // given
@@ -220,8 +220,8 @@ class RottenOffsetTest {
         }
     }
 
-    /// Where records may be missing on purpose, an offset that is too high looks like a gap; one
-    /// that no segment can hold is none.
+    /// In a compacted log, an offset that is too high looks like a gap, unless it is too high for
+    /// any segment.
     @Test
     void aCompactedLogIsOpenedAndReadWhicheverBitHasRotten() {
         var config =

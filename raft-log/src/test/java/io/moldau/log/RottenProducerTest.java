@@ -17,18 +17,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Bits flip in a batch's header, below the recovery point, where a start after a kill does not
-/// look. Whoever reads there what producers have sent must not take a retry for new, nor what is
-/// new for out of order.
+/// Flips bits in batch headers below the recovery point, which recovery does not read. Producer
+/// state rebuilt from those headers must neither accept a retry as a new batch nor reject a new
+/// batch as out of order.
 ///
-/// Simulated seed 71062620 was the first to show the one, and 830062026 the other.
+/// Simulation seed 71062620 found the first failure, and 830062026 the second.
 class RottenProducerTest {
     private static final int HEADER_BITS = 8 * BatchLayout.HEADER_BYTES;
 
-    /// So many that indexes are written, and lead recovery to the log's end, beyond what was sent.
+    /// Enough batches that the indexes are written and let recovery skip the producers' batches.
     private static final int FILLERS = 150;
 
-    /// Of two producers in turns, one of which comes back in another epoch.
+    /// Batches of two interleaved producers, one of which bumps its epoch.
     private static final List<ByteBuffer> SENT =
             List.of(
                     batch(7, 0, 0, 1),
@@ -96,8 +96,9 @@ class RottenProducerTest {
         }
     }
 
-    /// Flips each bit in the header of batch `index`, once the log is closed, opens it, and expects
-    /// `step` to succeed, or the damage to be met right there.
+    /// For each bit in the header of batch `index`: flips it while the log is closed, opens the
+    /// log, and expects that `step` succeeds or that corruption is reported at or before that
+    /// batch.
     private void afterEachFlip(int index, Runnable step) {
         for (int bit = 0; bit < HEADER_BITS; bit++) {
             int at = index * SENT.get(index).remaining() + bit / 8;

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a leader sends when bits of its log have flipped: five batches of three records, none of
-/// them durable yet, and a follower who has nothing.
+/// Tests replication to an empty follower from a leader whose log has flipped bits. The log has
+/// five unflushed batches of three records.
 class RottenRecordsTest {
     private static final int BATCH_BYTES = batchOf(3).remaining();
     private static final int RECORDS = 15;
@@ -46,7 +46,8 @@ class RottenRecordsTest {
         return leader.folder().resolve(String.format(Locale.ROOT, "%020d.log", 0));
     }
 
-    /// All from `offset` on, as long as the leader sends it and the follower takes it.
+    /// Replicates from `offset` until the end of the log, or until the leader or the follower
+    /// rejects a batch.
     private AppendResult copy(long offset, int maxBytes) {
         AppendResult last = null;
         for (long next = offset; next < RECORDS && !(last instanceof AppendResult.Refused); ) {
@@ -61,7 +62,7 @@ class RottenRecordsTest {
         return last;
     }
 
-    /// Offsets and epochs are not covered by a batch's checksum: the leader compares them itself.
+    /// The CRC does not cover offsets and epochs, so the leader validates them.
     @Test
     void aBitThatHasFlippedIsSeenByTheLeaderOrByTheFollower() {
         int seenByLeader = 0;
@@ -78,11 +79,11 @@ class RottenRecordsTest {
             assertThat(seen).as("bit %s of byte %s", bit % 8, bit / 8).isTrue();
             long end = follower.log.logEndOffset();
             assertThat(end)
-                    .as("taken, bit %s", bit)
+                    .as("follower log end offset, bit %s", bit)
                     .isLessThanOrEqualTo(bit / 8 / BATCH_BYTES * 3L);
             disk.flip(segment(), bit / 8, 1 << bit % 8);
         }
-        // Base offset and leader epoch, and some of what says how long a batch is.
+        // Base offset, leader epoch, and part of the batch length.
         assertThat(seenByLeader).isGreaterThan(5 * 8 * (8 + 4));
     }
 
@@ -90,10 +91,10 @@ class RottenRecordsTest {
     void whatWasSentWhileAllIsWellIsNotObjectedTo() {
         assertThat(copy(0, 1)).isInstanceOf(AppendResult.Appended.class);
         assertThat(follower.log.logEndOffset()).isEqualTo(RECORDS);
-        assertThat(copy(4, 1 << 20)).isInstanceOf(AppendResult.Refused.class); // Those it has.
+        assertThat(copy(4, 1 << 20)).isInstanceOf(AppendResult.Refused.class); // A duplicate.
     }
 
-    /// Where a follower stopped, the leader looks: it reads a stretch, durable or not.
+    /// The leader checks the records at the offset where a follower stopped, flushed or not.
     @Test
     void aDoubtfulOffsetIsLookedAt() {
         for (int position = 2 * BATCH_BYTES; position < 3 * BATCH_BYTES; position++) {
@@ -111,7 +112,7 @@ class RottenRecordsTest {
         }
     }
 
-    /// Or a recovery would take the gaps for damage once the topic is not compacted any more.
+    /// Otherwise recovery would treat the gaps as corruption after compaction is disabled.
     @Test
     void whoTookAGapRemembersThatThereAreSome() {
         // given
@@ -129,8 +130,8 @@ class RottenRecordsTest {
         assertThat(follower.log.damageAtOpening()).isNull();
     }
 
-    /// No checksum covers it, and nothing before it says what it should be but the file's name
-    /// (seed 70028655).
+    /// The CRC does not cover the offset, and only the file name gives its expected value (seed
+    /// 70028655).
     @Test
     void aFirstOffsetThatHasRottedIsNotTakenForTheEndOfTheLog() {
         // given
@@ -146,8 +147,8 @@ class RottenRecordsTest {
         assertThat(leader.log.damageAtOpening().fromOffset()).isZero();
     }
 
-    /// Once it was let go of, it passed for one that was compacted, of which records may be missing
-    /// (seed 70052387).
+    /// After it was abandoned, the log was treated as compacted, so gaps were accepted (seed
+    /// 70052387).
     @Test
     void aLogThatIsOpenedOnceMoreHasNoGapsForThat() {
         // given
@@ -165,12 +166,12 @@ class RottenRecordsTest {
         assertThat(leader.log.damageAtOpening().fromOffset()).isEqualTo(9);
     }
 
-    /// It looked like the batch to cut at (seed 70040699).
+    /// The corrupt batch was mistaken for the truncation point (seed 70040699).
     @Test
     void aTruncationFindsARottenOffsetBeforeIt() {
         // given
         leader.log.flush();
-        disk.flip(segment(), BATCH_BYTES + 6, 1); // Offset 3, which is 259 now.
+        disk.flip(segment(), BATCH_BYTES + 6, 1); // Changes offset 3 to 259.
 
         // then
         assertThatThrownBy(() -> leader.log.truncateTo(9))

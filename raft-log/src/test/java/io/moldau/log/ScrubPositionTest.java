@@ -56,7 +56,7 @@ class ScrubPositionTest {
         assertThat(position.startOf(ORDERS)).isZero();
     }
 
-    /// A clock that was set back.
+    /// The clock was set back.
     @Test
     void waitsNoLongerThanTheInterval() {
         assertThat(ScrubPosition.ended(NOW + 300 * DAY).dueInMs(NOW, 7 * DAY)).isEqualTo(7 * DAY);

@@ -21,7 +21,8 @@ class SegmentSwapTest {
 
     private List<String> cleaned;
 
-    /// Ten batches of five keys, so that only the last values of the closed ones stay.
+    /// Appends ten batches of the same five keys, so that compaction keeps only the last values in
+    /// the closed segments.
     private static void fill(LogFixture fixture) {
         for (int i = 0; i < 10; i++) {
             fixture.append(1, 5);
@@ -40,9 +41,9 @@ class SegmentSwapTest {
         fixture.close();
     }
 
-    /// Wherever the machine dies, and whatever of the renames it forgets, the log is found as it
-    /// was or compacted in part: the records that compaction keeps are all there, each at its
-    /// offset, and the next compaction leaves these.
+    /// After a crash at any step, with any renames lost, the log is unchanged or partly compacted.
+    /// All records that compaction keeps are present at their offsets, and the next compaction
+    /// leaves exactly those.
     @Test
     void keepsEveryLastValueWhereverTheMachineDies() {
         int died = 0;

@@ -20,16 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// No checksum covers the leader epoch of a batch, and a write may be torn within it.
+/// The CRC does not cover the leader epoch of a batch, and a write may be torn inside that field.
 ///
-/// Disk history 1096851 was the first to show it.
+/// First found by disk history 1096851.
 class TornEpochTest {
     private static final int BATCH_BYTES = batchOf(3).remaining();
     private static final int EPOCH_AT = 12;
 
     @TempDir Path root;
 
-    /// Two batches of three records to a segment.
+    /// Each segment holds two batches of three records.
     private LogFixture fixture() {
         var config = LogConfig.defaults().with("segment.bytes", Integer.toString(2 * BATCH_BYTES));
         return new LogFixture(root, Disk.system(), config);
@@ -103,8 +103,8 @@ class TornEpochTest {
         assertThat(fixture.log.damageAtOpening()).isNull();
     }
 
-    /// A new log has no file of epochs, and took that for an illegible one: it read them from its
-    /// records after the first append. Simulated seed 800158190.
+    /// A new log has no epoch checkpoint. It was treated as corrupt, and the epochs were rebuilt
+    /// from the records after the first append. Simulation seed 800158190.
     @Test
     void aNewLogKnowsItsEpochsAndReadsNone() throws Exception {
         // given
@@ -120,7 +120,7 @@ class TornEpochTest {
         assertThat(fixture.log.logEndOffset()).isEqualTo(6);
     }
 
-    /// Of the very first batch only the checkpoint of the epochs can tell.
+    /// The first batch can only be validated against the epoch checkpoint.
     @Test
     void believesTheCheckpointThatAnEpochHadBegun() throws Exception {
         // given
@@ -136,7 +136,7 @@ class TornEpochTest {
         assertThat(fixture.log.logEndOffset()).isZero();
     }
 
-    /// The machine's end may take the checkpoint's latest lines, and leave the records.
+    /// A machine crash may lose the latest checkpoint entries but keep the records.
     @Test
     void keepsRecordsOfAnEpochThatTheCheckpointHasNotHeardOf() throws Exception {
         // given
@@ -157,8 +157,8 @@ class TornEpochTest {
         assertThat(fixture.log.epochOf(5)).hasValue(LogFixture.EPOCH);
     }
 
-    /// Four flushed batches of the same epoch; the checkpoint is lost, and one of them shows
-    /// another.
+    /// Returns a log with four flushed batches of one epoch, no epoch checkpoint, and a corrupt
+    /// epoch in one batch.
     private LogFixture withRottenEpoch(long segment, int batch, int epoch) throws IOException {
         var fixture = fixture();
         fixture.append(4, 3);
@@ -183,7 +183,7 @@ class TornEpochTest {
         assertThat(damage.fromOffset()).isEqualTo(9);
         assertThat(fixture.log.latestEpoch()).isEqualTo(LogFixture.EPOCH);
         assertThat(fixture.log.mendEpochs(LogFixture.EPOCH)).isNull();
-        fixture.append(1, 3); // As the only replica does.
+        fixture.append(1, 3); // As a sole replica would.
         assertThat(fixture.log.logEndOffset()).isEqualTo(15);
     }
 
@@ -210,7 +210,8 @@ class TornEpochTest {
         assertThat(fixture.log.mendEpochs(LogFixture.EPOCH)).isNull();
     }
 
-    /// Not flushed, and no lower than the one before: only what the leader sends next shows it.
+    /// The corrupt epoch is unflushed and not lower than its predecessor, so only the leader's next
+    /// batch reveals it.
     @Test
     void aFollowerThatIsSentAnEarlierEpochThanItsLastRecordShowsDoubtsThatRecord()
             throws Exception {
@@ -229,7 +230,8 @@ class TornEpochTest {
                         damaged -> assertThat(damaged.damage().fromOffset()).isEqualTo(3));
     }
 
-    /// What was flushed was not torn: it is damaged, which the scrub finds, and stays readable.
+    /// A flushed batch cannot be torn. It is corrupt, so the scrub reports it and it stays
+    /// readable.
     @Test
     void cutsNothingThatWasFlushed() throws Exception {
         // given
@@ -256,13 +258,13 @@ class TornEpochTest {
     private static LogDamage scrubbed(PartitionLog log) {
         try (var ticket = log.beginScrub(6)) {
             while (ticket.read(1 << 20)) {
-                // On to the end.
+                // Read to the end.
             }
             return log.completeScrub(ticket);
         }
     }
 
-    /// An epoch in which nothing was written, and an older one in which something was.
+    /// Covers an epoch without records, followed by records of an older epoch.
     @Test
     void knowsThatAnEpochThatWroteNothingIsOver() {
         // given
@@ -280,8 +282,8 @@ class TornEpochTest {
         assertThat(fixture.log.latestEpoch()).isEqualTo(5);
     }
 
-    /// A follower cuts what a deposed leader wrote, and gets older records in its place. Simulated
-    /// seed 50002266.
+    /// A follower truncates the records of a former leader and replicates records of an older epoch
+    /// at those offsets. Simulation seed 50002266.
     @Test
     void keepsOlderRecordsThatCameInThePlaceOfLaterOnes() {
         // given
@@ -289,7 +291,7 @@ class TornEpochTest {
         fixture.append(2, 3);
         var later = TestBatches.batch().records(3).build();
         fixture.log.append(later, AppendMode.CLIENT, 7, fixture.clock.wallMs());
-        fixture.directory().workOn(_ -> {}); // The process ends before it comes to that.
+        fixture.directory().workOn(_ -> {}); // The process is killed before the tasks run.
 
         // when
         fixture.log.truncateTo(6);

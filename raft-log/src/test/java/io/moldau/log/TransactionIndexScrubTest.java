@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Readers of committed records believe the index of aborted transactions, and no checksum covers
-/// it.
+/// Tests the scrub of transaction indexes, which `read_committed` consumers rely on and no checksum
+/// covers.
 class TransactionIndexScrubTest {
     private static final long ANNA = 100;
     private static final long BERT = 200;
@@ -27,8 +27,8 @@ class TransactionIndexScrubTest {
     private LogFixture fixture;
     private long secondSegment;
 
-    /// Anna's transaction begins in the first segment and is aborted in the second, where Bert's
-    /// begins and is aborted, too. A third segment is open.
+    /// The transaction of [#ANNA] starts in the first segment and is aborted in the second. That of
+    /// [#BERT] starts and is aborted in the second. The third segment is active.
     @BeforeEach
     void open() {
         fixture = LogFixture.on(root, LogConfig.defaults());
@@ -81,7 +81,7 @@ class TransactionIndexScrubTest {
                 ticket = fixture.log.beginScrub(next)) {
             try (var reading = ticket) {
                 while (reading.read(100)) {
-                    // On, in small steps.
+                    // Read in small steps.
                 }
                 var damage = fixture.log.completeScrub(reading);
                 if (damage != null) {
@@ -146,7 +146,7 @@ class TransactionIndexScrubTest {
             scrub();
 
             // then
-            assertThat(Files.readAllBytes(index())).as("cut to %s", length).isEqualTo(good);
+            assertThat(Files.readAllBytes(index())).as("truncated to %s bytes", length).isEqualTo(good);
         }
     }
 
@@ -155,10 +155,10 @@ class TransactionIndexScrubTest {
         // given
         var good = aborted();
         var bad = Files.readAllBytes(index());
-        bad[9] ^= 1; // Another producer.
+        bad[9] ^= 1; // Changes the producer id.
         Files.write(index(), bad);
         fixture.reopenAfterKill();
-        aborted(); // It is in memory now.
+        aborted(); // Loads the index into memory.
 
         // when
         scrub();
@@ -195,7 +195,7 @@ class TransactionIndexScrubTest {
         assertThat(found.getFirst().fromOffset()).isEqualTo(secondSegment);
     }
 
-    /// Of a compacted log records are missing that the index was made from.
+    /// Compaction may have removed the records from which the index was built.
     @Test
     void onlyLooksWhetherItIsAnIndexWhereRecordsMayBeGone() throws IOException {
         // given

@@ -14,7 +14,7 @@ import net.jqwik.api.Property;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/// A node may stop in order while a flush is under way that nobody will complete any more.
+/// Tests a clean shutdown during a flush that is never completed.
 class UnfinishedFlushTest {
     private static final Path ROOT = Path.of("/sim/log");
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -25,7 +25,7 @@ class UnfinishedFlushTest {
         return LogDirectory.open(ROOT, disk, Clock.system(), 10);
     }
 
-    /// Or their readers would be shown what was taken back.
+    /// Otherwise `read_committed` consumers would receive aborted records.
     @Property(tries = 50)
     void abortedTransactionsAreKnownThoughTheMachineGoesDownAfterTheStop(@ForAll long seed)
             throws Exception {

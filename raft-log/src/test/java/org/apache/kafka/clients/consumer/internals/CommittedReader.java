@@ -11,8 +11,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.LogContext;
 
-/// The part of Kafka's own consumer that takes the records out of an answer and leaves out those of
-/// aborted transactions. In Kafka's package, since it is not to be had otherwise.
+/// Wraps the part of Kafka's consumer that extracts records from a fetch response and filters out
+/// aborted transactions. It is in Kafka's package because it needs package-private access.
 public final class CommittedReader {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     private static final Metrics METRICS = new Metrics();
@@ -37,7 +37,7 @@ public final class CommittedReader {
         subscriptions.assignFromUser(Set.of(PARTITION));
     }
 
-    /// Takes what an answer to a fetch from `offset` on holds. Returns where to go on.
+    /// Consumes the response to a fetch at `offset`. Returns the next fetch offset.
     public long take(PartitionData answer, long offset) {
         var fetch =
                 new CompletedFetch(
@@ -59,7 +59,7 @@ public final class CommittedReader {
         return fetch.nextFetchOffset();
     }
 
-    /// All that was taken, as `offset=value`.
+    /// Returns all consumed records, as `offset=value`.
     public List<String> values() {
         return values;
     }
