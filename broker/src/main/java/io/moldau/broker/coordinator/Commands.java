@@ -9,18 +9,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The way of one strand's commands to the store, those included that nobody knows the fate of: to
-/// whoever waits, such a one is refused with `COORDINATOR_NOT_AVAILABLE`.
+/// Submits one coordinator shard's commands to the metadata quorum. If the outcome of a command is
+/// unknown, the caller gets `COORDINATOR_NOT_AVAILABLE`, but the command may still commit later.
 ///
-/// What was given up may be decided later, or never. So a core that was changed stays in memory,
-/// which nothing can be newer than, and is saved again until the store has it; nobody goes back to
-/// what the store says before.
+/// Modified state therefore stays in memory, where it is at least as new as in the store, and is
+/// saved again until a save succeeds. It is not reloaded from the store before that.
 ///
-/// Called by tasks of the strand.
+/// Must be called on the coordinator shard's serial executor.
 public final class Commands<S extends Slot> {
     private static final Logger LOGGER = LoggerFactory.getLogger(Commands.class);
 
-    /// Before what was given up is sent again.
+    /// The delay before a command with an unknown outcome is retried.
     private static final long AGAIN_MS = 500;
 
     private final Slots<S> slots;
@@ -33,14 +32,13 @@ public final class Commands<S extends Slot> {
         this.store = store;
     }
 
-    /// @return the outcome, in a task of the strand
+    /// Submits a command. The future completes on the serial executor.
     public CompletableFuture<Outcome> submit(S slot, MetadataCommand command) {
         return submit(slot, command, _ -> {});
     }
 
-    /// For what comes often and changes no core: no thread is woken to note that it is through.
-    ///
-    /// @return the outcome, on the store's thread
+    /// Submits a frequent command that changes no in-memory state, such as an offset commit. The
+    /// future completes on the store's thread, which avoids waking up another thread.
     public CompletableFuture<Outcome> pass(S slot, MetadataCommand command) {
         slot.inFlight.incrementAndGet();
         return store.submit(command)
@@ -50,11 +48,11 @@ public final class Commands<S extends Slot> {
                 });
     }
 
-    /// Submits a command that says all there is to know of the core.
+    /// Submits a command that contains the entry's complete state. The future completes on the
+    /// serial executor.
     ///
-    /// @param again saves the core as it is by then: called where this was given up, and no other
-    ///   save has followed it
-    /// @return the outcome, in a task of the strand
+    /// @param again saves the state that is current at that time; called if the outcome of this
+    ///     save is unknown and no later save has been submitted
     public CompletableFuture<Outcome> save(S slot, MetadataCommand command, Runnable again) {
         long save = slot.sending();
         return submit(
@@ -73,12 +71,12 @@ public final class Commands<S extends Slot> {
                 });
     }
 
-    /// Runs `task` when it is time to send again what was given up just now.
+    /// Runs `task` after the retry backoff.
     public void afterAPause(Runnable task) {
         var _ = strand.schedule(AGAIN_MS, task);
     }
 
-    /// @param onEnd is told whether it was decided
+    /// @param onEnd receives true if the command was applied, and false if its outcome is unknown
     private CompletableFuture<Outcome> submit(
             S slot, MetadataCommand command, Consumer<Boolean> onEnd) {
         slot.inFlight.incrementAndGet();
@@ -97,19 +95,19 @@ public final class Commands<S extends Slot> {
         LOGGER.atWarn()
                 .addKeyValue("id", slot.id())
                 .addKeyValue("reason", failure.toString())
-                .log("coordinator's command failed");
+                .log("coordinator command failed");
         return new Outcome.Refused(
                 Errors.COORDINATOR_NOT_AVAILABLE, "The command could not be replicated.");
     }
 
-    /// Nobody waits for `done`, so what goes wrong in it is told here.
+    /// Logs the failure of a future that has no other consumer.
     public static void watch(Slot slot, CompletableFuture<?> done) {
         var _ =
                 done.exceptionally(failure -> {
                     LOGGER.atError()
                             .addKeyValue("id", slot.id())
                             .setCause(failure)
-                            .log("coordinator's step failed");
+                            .log("coordinator task failed");
                     return null;
                 });
     }

@@ -5,20 +5,21 @@ import java.util.Optional;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.Utils;
 
-/// Where a group or a transactional producer is coordinated: at the leader of one partition of
-/// `__consumer_offsets` or `__transaction_state`, chosen by the id as in Kafka. Nothing is written
-/// to that partition; its leadership is all that counts.
+/// The partition of `__consumer_offsets` or `__transaction_state` whose leader coordinates a group
+/// or a transactional id. The id is hashed to a partition as in Kafka. No records are written to
+/// the partition; only its leadership is used.
 ///
 /// @param node the leader, or [PartitionImage#NO_LEADER]
-/// @param epoch the partition's leader epoch, in whose name the coordinator speaks
+/// @param epoch the partition's leader epoch, which serves as the coordinator epoch
 public record CoordinatorSeat(int partition, int node, int epoch) {
 
-    /// The seat of a group; empty while the topic does not exist.
+    /// Returns the coordinator partition of a group, or empty if the topic does not exist yet.
     public static Optional<CoordinatorSeat> of(String groupId, ClusterImage image) {
         return in(Topic.GROUP_METADATA_TOPIC_NAME, groupId, image);
     }
 
-    /// The seat of a transactional id; empty while the topic does not exist.
+    /// Returns the coordinator partition of a transactional id, or empty if the topic does not
+    /// exist yet.
     public static Optional<CoordinatorSeat> ofTransactions(
             String transactionalId, ClusterImage image) {
         return in(Topic.TRANSACTION_STATE_TOPIC_NAME, transactionalId, image);

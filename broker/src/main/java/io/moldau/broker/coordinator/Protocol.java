@@ -1,17 +1,18 @@
 package io.moldau.broker.coordinator;
 
-/// What is plugged into [Slots]: how a core comes from the store, and what it does when time has
-/// passed or its seat has gone. Called by tasks of the strand.
+/// The coordinator-specific callbacks of [Slots]: loading state from the store, handling timers,
+/// and resigning. They are called on the coordinator shard's serial executor.
 public interface Protocol<S extends Slot> {
-    /// The core as the store knows it, or a new one.
+    /// Loads the state of `id` from the store, or creates it if the store has none.
     S restore(String id, int coordinatorEpoch);
 
-    /// The time has come that the core asked to be woken at, or an earlier one.
+    /// Called when the entry's timer fires, which may be earlier than its current deadline.
     void onTime(S slot);
 
-    /// Another node coordinates it, or this one stops: sends away whoever waits.
+    /// Called when another node has become the coordinator or this node shuts down. Must fail all
+    /// pending requests.
     void onResigned(S slot);
 
-    /// For who asks for an id that another node coordinates.
+    /// Creates the exception for a request whose id another node coordinates.
     RuntimeException elsewhere(String id);
 }

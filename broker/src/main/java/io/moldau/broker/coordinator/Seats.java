@@ -8,13 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
-/// Which groups this node coordinates, by the newest image that it has applied.
+/// Determines which groups this node coordinates, from the latest metadata image that it has
+/// applied.
 ///
-/// That image needs no other proof. Whatever a former coordinator was told to be durable was
-/// decided before the change of the leader that made it a former one, so who sees that change has
-/// applied it all; and what it sends afterwards is refused, since it carries the epoch before.
+/// A new coordinator needs no further synchronization. Every command that was acknowledged to the
+/// previous coordinator precedes the leader change in the metadata log, so a node that sees the
+/// change has applied all of them. Later commands of the previous coordinator are rejected because
+/// they carry a stale epoch.
 ///
-/// Only who has been succeeded and has not heard of it is wrong: see [#stillHolds].
+/// The result is wrong only on a deposed coordinator that has not applied the leader change yet;
+/// see [#stillHolds].
 public final class Seats {
     public static final int NOT_HERE = -1;
 
@@ -22,7 +25,8 @@ public final class Seats {
     private final int self;
     private final MetadataStore store;
 
-    /// False until this life of the node is registered: before, the image tells of the last one.
+    /// False until this incarnation of the node is registered. Before that, the image describes the
+    /// previous incarnation.
     private volatile boolean open;
 
     private Seats(String topic, int self, MetadataStore store) {
@@ -35,12 +39,12 @@ public final class Seats {
         return new Seats(Topic.GROUP_METADATA_TOPIC_NAME, self, store);
     }
 
-    /// Until this is called, everything is coordinated elsewhere.
+    /// Enables ownership. Until this is called, the node coordinates no id.
     public void open() {
         open = true;
     }
 
-    /// The epoch in which this node coordinates `id`, or [#NOT_HERE].
+    /// Returns the epoch in which this node coordinates `id`, or [#NOT_HERE].
     public int epochOf(String id) {
         if (!open) {
             return NOT_HERE;
@@ -55,13 +59,14 @@ public final class Seats {
         return epochOf(id) != NOT_HERE;
     }
 
-    /// Completes with whether the node coordinates `id` in that epoch, once it knows all that was
-    /// acknowledged to anyone; with false where it cannot learn that.
+    /// Checks, after a metadata read barrier, that this node still coordinates `id` in that epoch.
+    /// Completes with false if the barrier fails.
     CompletableFuture<Boolean> stillHolds(String id, int epoch) {
         return store.barrier().handle((_, unknown) -> unknown == null && epochOf(id) == epoch);
     }
 
-    /// True if seats have come here or left between the two images.
+    /// Returns true if this node's coordinator partitions or their epochs differ between the two
+    /// images.
     public boolean changed(ClusterImage before, ClusterImage after) {
         var old = before.topic(topic);
         var now = after.topic(topic);

@@ -6,16 +6,17 @@ import io.moldau.broker.shard.Timer;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// What a coordinator has in memory of one id, in one epoch of its seat. A protocol adds its core;
-/// what is kept here is how far the store is behind that core, and when it is to be woken.
+/// The in-memory state of one id during one coordinator epoch. A subclass adds the
+/// coordinator-specific state; this class tracks the pending saves and the timer.
 public abstract class Slot {
     private final int coordinatorEpoch;
 
-    /// Commands that are submitted and not applied. Lowered by the store's thread too.
+    /// The number of commands that are submitted and not completed. The store's thread also
+    /// decrements it.
     final AtomicInteger inFlight = new AtomicInteger();
 
-    /// Saves, counted. One that was given up may still be decided, before all later ones, or never:
-    /// the store knows what the core knows once the last one is.
+    /// Sequence numbers of saves. A save with an unknown outcome is applied before all later saves
+    /// or never, so the store is up to date once the latest save is applied.
     private long sent;
 
     private long decided;
@@ -29,19 +30,20 @@ public abstract class Slot {
 
     public abstract String id();
 
-    /// Nobody is there whom only the core knows, or for whom time passes.
+    /// Returns true if no member exists only in memory and no timeout is pending.
     protected abstract boolean isIdle();
 
-    /// It was deleted, and stays only until the store knows that.
+    /// Returns true if the id was deleted. The entry stays in memory until the deletion is applied.
     protected abstract boolean isDead();
 
-    /// When time is to be told to the core, at the latest; [Long#MAX_VALUE] when never.
+    /// Returns the latest time at which the timer must fire, or [Long#MAX_VALUE] if none is needed.
     protected abstract long wakeAtMs();
 
-    /// For a core that is saved change by change, and knows by itself which are not.
+    /// Returns true if state that is saved incrementally has changes that are not saved yet.
     protected abstract boolean hasUnsavedChanges();
 
-    /// In whose name its commands are sent. A change of it makes this slot a stranger's.
+    /// Returns the epoch that the entry's commands carry. The entry becomes invalid when the
+    /// coordinator epoch changes.
     public final int coordinatorEpoch() {
         return coordinatorEpoch;
     }
@@ -50,23 +52,24 @@ public abstract class Slot {
         return inFlight.get() > 0;
     }
 
-    /// To begin again from the store is to go on from here.
+    /// Returns true if reloading the entry from the store would yield the same state.
     public final boolean storeIsLevel() {
         return !hasCommandsInFlight() && isSaved();
     }
 
-    /// Whether the store knows the core as it is here, whatever other commands are under way.
+    /// Returns true if the store has the entry's current state, even if other commands are in
+    /// flight.
     public final boolean isSaved() {
         return decided == sent && !hasUnsavedChanges();
     }
 
-    /// @return which save it is that is sent now
+    /// Assigns the sequence number of a save that is about to be submitted.
     final long sending() {
         return ++sent;
     }
 
     final void decided(long save) {
-        check(save <= sent, "save %s was decided, and %s were sent", save, sent);
+        check(save <= sent, "save %s was applied, but only %s saves were submitted", save, sent);
         decided = Math.max(decided, save);
     }
 
@@ -74,7 +77,7 @@ public abstract class Slot {
         return save == sent;
     }
 
-    /// Has `wake` run when the core asks for it, unless a timer comes before that.
+    /// Schedules `wake` for [#wakeAtMs()], unless a timer is already set for that time or earlier.
     final void wakeInTime(Strand strand, long nowMs, Runnable wake) {
         if (wakeAtMs() < timerAtMs) {
             cancelTimer();

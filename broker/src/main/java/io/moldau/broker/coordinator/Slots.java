@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/// What one strand of a coordinator has in memory: takes an id over when it is asked for, wakes it
-/// in time, and lets go of it when its seat moves or the store knows as much.
+/// Manages the in-memory entries of one coordinator shard. It loads an entry on first use and
+/// schedules its timer. It unloads the entry when ownership moves to another node, or when the
+/// entry is idle and saved.
 ///
-/// Called by tasks of the strand.
+/// Must be called on the coordinator shard's serial executor.
 public final class Slots<S extends Slot> {
     private final Protocol<S> protocol;
     private final Seats seats;
@@ -19,7 +20,7 @@ public final class Slots<S extends Slot> {
     private final LongSupplier nowMs;
     private final Map<String, S> slots = new HashMap<>();
 
-    /// @param nowMs the time by which cores ask to be woken
+    /// @param nowMs the clock that the entries' deadlines refer to
     public Slots(Protocol<S> protocol, Seats seats, Strand strand, LongSupplier nowMs) {
         this.protocol = protocol;
         this.seats = seats;
@@ -27,9 +28,10 @@ public final class Slots<S extends Slot> {
         this.nowMs = nowMs;
     }
 
-    /// `id` as this node coordinates it now; to be [settled][#settle] after use.
+    /// Returns the entry of `id` for the current coordinator epoch, and loads it if necessary. The
+    /// caller must call [#settle] after using it.
     ///
-    /// @throws RuntimeException [Protocol#elsewhere], where another node does
+    /// @throws RuntimeException from [Protocol#elsewhere] if another node is the coordinator
     public S get(String id) {
         var known = slots.get(id);
         if (known != null) {
@@ -42,20 +44,22 @@ public final class Slots<S extends Slot> {
         return slots.computeIfAbsent(id, _ -> protocol.restore(id, epoch));
     }
 
-    /// Those in memory, as a view.
+    /// Returns an unmodifiable view of the loaded entries.
     public Collection<S> all() {
         return Collections.unmodifiableCollection(slots.values());
     }
 
-    /// False for one that was let go of.
+    /// Returns false if the entry was unloaded or replaced.
     public boolean holds(S slot) {
         return slot.equals(slots.get(slot.id()));
     }
 
-    /// For an answer that no command confirms. A node that has been succeeded, and has not heard of
-    /// it, does not know who has joined since: so it makes sure first that it has the seat.
+    /// Confirms ownership before sending a response that no command validates. A deposed
+    /// coordinator that has not applied the leader change yet does not know the members that have
+    /// joined since, so its response could be wrong.
     ///
-    /// @return `answer`, on the store's thread; fails with [Protocol#elsewhere] where it has not
+    /// @return `answer`, on the store's thread; fails with [Protocol#elsewhere] if ownership is not
+    ///     confirmed
     public <A> CompletableFuture<A> whenHeld(S slot, A answer) {
         return seats.stillHolds(slot.id(), slot.coordinatorEpoch())
                 .thenApply(isHere -> {
@@ -66,15 +70,15 @@ public final class Slots<S extends Slot> {
                 });
     }
 
-    /// Puts a core of another kind in the place of one.
+    /// Replaces an entry with one of another type for the same id.
     public S replace(S slot, S successor) {
         slot.cancelTimer();
         slots.put(slot.id(), successor);
         return successor;
     }
 
-    /// After every step: lets go of what the store knows as well, and otherwise sees to it that it
-    /// is woken in time.
+    /// Unloads the entry if it is idle or deleted and the store is up to date. Otherwise schedules
+    /// the timer of an entry that is not deleted. Must be called after every step.
     public void settle(S slot) {
         if (slot.isDead() || (slot.storeIsLevel() && slot.isIdle())) {
             slot.cancelTimer();
@@ -86,8 +90,8 @@ public final class Slots<S extends Slot> {
         }
     }
 
-    /// Seats have moved: lets go of what others coordinate by now, and takes over those of `ids`
-    /// that have come here, so that time passes for them though nobody asks.
+    /// Unloads the entries that other nodes now coordinate, and loads those of `ids` that this node
+    /// coordinates, so that their timeouts run even if no request arrives.
     public void follow(List<String> ids) {
         List.copyOf(slots.values()).forEach(this::resignIfElsewhere);
         for (var id : ids) {
@@ -97,7 +101,7 @@ public final class Slots<S extends Slot> {
         }
     }
 
-    /// Lets go of all.
+    /// Unloads all entries.
     public void resign() {
         List.copyOf(slots.values()).forEach(this::resign);
     }

@@ -7,27 +7,28 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/// Runs a coordinator's tasks and timers one after the other, on whichever thread finds nobody at
-/// it.
+/// Runs a coordinator's tasks and timers one at a time, on the thread that submits a task while no
+/// other task is running.
 ///
-/// What belongs to it is touched by one thread at a time and needs no lock, and a short task costs
-/// no change of threads: a commit is checked and submitted on the connection's own thread. A thread
-/// that meets many tasks of others hands the rest to the shard.
+/// State that is confined to this executor needs no lock, and a short task needs no thread switch:
+/// an offset commit is validated and submitted on the connection's thread. A thread that has run
+/// [#TASKS_PER_TURN] tasks hands the remaining ones to the shard.
 public final class Strand implements Executor {
     private static final int TASKS_PER_TURN = 32;
 
     private final Shard shard;
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    /// Tasks that are queued or running. Whoever raises it from zero runs them.
+    /// The number of queued and running tasks. The thread that increments it from zero runs them.
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /// @param shard keeps the timers, and takes the tasks that no caller runs; not closed by this
+    /// @param shard runs the timers and the tasks that callers hand off; this class does not close
+    ///     it
     public Strand(Shard shard) {
         this.shard = shard;
     }
 
-    /// Runs `task` here and now if nothing else runs, or else after what does.
+    /// Runs `task` on the calling thread if no other task is running; otherwise queues it.
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
@@ -36,7 +37,7 @@ public final class Strand implements Executor {
         }
     }
 
-    /// Runs `task` later, on the shard's thread: for callers that have better things to do.
+    /// Submits `task` from the shard's thread, for callers that must not run tasks themselves.
     public void executeLater(Runnable task) {
         shard.execute(() -> execute(task));
     }
@@ -53,13 +54,13 @@ public final class Strand implements Executor {
     private void drain() {
         do {
             for (int i = 0; i < TASKS_PER_TURN; i++) {
-                // Added before it was counted, so it is there.
+                // The queue is not empty: a task is added before it is counted.
                 shard.perform(tasks.remove());
                 if (waiting.decrementAndGet() == 0) {
                     return;
                 }
             }
-            // Still counted, the tasks that are left are nobody else's meanwhile.
+            // The remaining tasks are still counted, so no other thread starts to run them.
         } while (!shard.offer(this::drain));
     }
 }

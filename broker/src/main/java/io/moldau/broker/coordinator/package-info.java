@@ -1,11 +1,10 @@
-/// The runtime of all coordinators: those of both kinds of groups, and that of transactions.
+/// The runtime that the group coordinator and the transaction coordinator share.
 ///
-/// What lives here: who coordinates what and in which epoch ([Seats]); tasks in order and timers,
-/// without a thread of their own ([Strand]); the cores in memory and their takeover ([Slots], into
-/// which a [Protocol] is plugged); saves that are awaited ([Commands]). Transactions keep all their
-/// state in the metadata, and need only the first two. What it may touch: the metadata, through its
-/// `MetadataStore`, and shards. Who calls it: `broker.group`, `broker.txn`, their handlers in
-/// `broker.api`, and the simulator.
+/// [Seats] determines which ids this node coordinates, and in which epoch. [Strand] runs tasks and
+/// timers in order without a dedicated thread. [Slots] loads and unloads the in-memory state of a
+/// [Protocol]. [Commands] submits metadata commands and retries saves. Transactions keep all their
+/// state in the metadata, so they need only the mapping of ids to coordinator partitions and the
+/// executor.
 @NullMarked
 package io.moldau.broker.coordinator;
 

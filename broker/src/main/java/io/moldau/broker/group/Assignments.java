@@ -18,15 +18,15 @@ import org.apache.kafka.common.message.ConsumerProtocolAssignment.TopicPartition
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 
-/// What consumers of a classic group have been assigned. Their leader may send any bytes: those
-/// that are no assignment assign nothing.
+/// Reads and writes the assignments of consumers that use the classic protocol. The group leader
+/// may send arbitrary bytes; a malformed assignment is treated as empty.
 final class Assignments {
     private static final int VERSION_BYTES = 2;
 
     private Assignments() {}
 
-    /// What has another owner than before, or none any more. A static member is the same one with
-    /// another id.
+    /// Returns the partitions whose owner has changed or that no longer have one. A static member
+    /// is identified by its instance id, because its member id changes when it restarts.
     static Moves moves(GroupImage before, GroupImage after) {
         var now = owners(after);
         var moved = new ArrayList<String>();
@@ -58,14 +58,14 @@ final class Assignments {
         return partitions;
     }
 
-    /// What an assignment gives, by topic.
+    /// Returns the assigned partitions by topic.
     static Collection<TopicPartition> read(ByteString assignment) {
         return parse(assignment)
                 .<Collection<TopicPartition>>map(ConsumerProtocolAssignment::assignedPartitions)
                 .orElse(List.of());
     }
 
-    /// Empty if the bytes are not an assignment of the consumer protocol.
+    /// Returns empty if the bytes are not a valid `ConsumerProtocolAssignment`.
     static Optional<ConsumerProtocolAssignment> parse(ByteString assignment) {
         if (assignment.size() < VERSION_BYTES) {
             return Optional.empty();
@@ -85,9 +85,10 @@ final class Assignments {
         }
     }
 
-    /// An assignment as its member understands it. Topics that are gone are left out.
+    /// Serializes an assignment in a version that the member supports. Deleted topics are omitted.
     ///
-    /// @param metadata what the member said when it joined
+    /// @param metadata the subscription from the member's JoinGroup request, which determines the
+    ///     version
     static ByteString write(Set<PartitionId> partitions, ByteString metadata, Topics topics) {
         var data = new ConsumerProtocolAssignment();
         for (var partition : partitions) {

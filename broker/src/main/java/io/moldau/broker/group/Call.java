@@ -2,7 +2,7 @@ package io.moldau.broker.group;
 
 import java.util.concurrent.CompletableFuture;
 
-/// A caller whose answer somebody waits for in a future.
+/// A [Caller] that receives its response through a future.
 final class Call<A extends GroupAnswer> implements Caller {
     private final Class<A> type;
     private final CompletableFuture<A> answer = new CompletableFuture<>();
@@ -19,7 +19,7 @@ final class Call<A extends GroupAnswer> implements Caller {
         answer.complete(type.cast(given));
     }
 
-    /// Somebody else is to be asked, or later.
+    /// Fails the request, so that the client retries later or at another coordinator.
     void fail(Throwable why) {
         answer.completeExceptionally(why);
     }

@@ -1,5 +1,5 @@
 package io.moldau.broker.group;
 
-/// A call that waits for its answer. The core hands it back together with the answer, and never
-/// looks inside.
+/// An opaque handle for a request that awaits its response. The group returns it together with the
+/// response.
 public interface Caller {}

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells what befalls the groups of one table: in the log, and to whoever asks later.
+/// Logs the rebalances of one coordinator shard's groups and adds them to the rebalance history.
 final class Chronicler {
     private static final Logger LOGGER = LoggerFactory.getLogger(Chronicler.class);
 
     private final Stories stories = new Stories();
 
-    /// Generations that stand and have no assignment yet.
+    /// Generations, by group id, that have completed the join phase and await their assignment.
     private final Map<String, Forming> forming = new HashMap<>();
 
     private record Forming(GroupEffect.Rebalanced rebalanced, long atMs) {}
@@ -29,8 +29,8 @@ final class Chronicler {
         return stories.of(groupId);
     }
 
-    /// A classic group is over its join phase.
-    void rebalanced(String groupId, GroupEffect.Rebalanced rebalanced, long nowMs) {
+    /// Records that a classic group has completed its join phase.
+    void onJoinCompleted(String groupId, GroupEffect.Rebalanced rebalanced, long nowMs) {
         LOGGER.atInfo()
                 .addKeyValue("group", groupId)
                 .addKeyValue("generation", rebalanced.generation())
@@ -47,7 +47,7 @@ final class Chronicler {
         }
     }
 
-    /// The leader of a classic group has assigned.
+    /// Records that the leader of a classic group has sent the assignment.
     void assigned(@Nullable GroupImage before, GroupImage after, long nowMs) {
         var formed = forming.remove(after.groupId());
         if (formed != null) {
@@ -69,7 +69,7 @@ final class Chronicler {
                 rebalanced.moreCauses());
     }
 
-    /// A group of KIP-848 has come to new epochs.
+    /// Records the rebalances of a consumer group.
     void tell(String groupId, List<Episode> episodes) {
         for (var episode : episodes) {
             LOGGER.atInfo()
@@ -83,10 +83,11 @@ final class Chronicler {
         }
     }
 
-    /// Members of another coordinator, or of this node's last life, go on here.
+    /// Records that this node has loaded a group with members, after a coordinator failover or its
+    /// own restart.
     void tookOver(String groupId, int epoch, int memberCount, long nowMs) {
         var cause =
-                Cause.of(Kind.COORDINATOR, "this node took the group over, and its members go on");
+                Cause.of(Kind.COORDINATOR, "this node became the coordinator and restored the group's members");
         stories.add(
                 groupId, new Episode(nowMs, epoch, memberCount, 0, Moves.NONE, List.of(cause), 0));
     }

@@ -17,11 +17,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What members of the classic protocol ask of groups of KIP-848, which they may join while their
-/// group moves over. Called by tasks of the table.
+/// Processes classic protocol requests for a consumer group, which can have classic members during
+/// an online migration. Must be called on the coordinator shard's serial executor.
 ///
-/// They are served without waiting for anybody: each joins when its heartbeat tells it to, and is
-/// given what is free of its share. None of them leads.
+/// There is no group-wide join phase and no leader. Each member rejoins when its heartbeat returns
+/// `REBALANCE_IN_PROGRESS`, and receives the partitions of its target assignment that no other
+/// member owns.
 final class ClassicCalls {
     private final GroupTable table;
     private final ConsumerCalls consumers;
@@ -39,14 +40,15 @@ final class ClassicCalls {
             case GroupEvent.Sync sync -> onSync(slot, host, sync);
             case GroupEvent.Heartbeat beat -> onHeartbeat(slot, host, beat);
             case GroupEvent.Leave leave -> onLeave(slot, host, leave);
-            // For classic groups alone.
+            // These events apply only to classic groups.
             case GroupEvent.Tick _, GroupEvent.Resign _, GroupEvent.GiveWay _ -> {}
             case GroupEvent.Saved _, GroupEvent.NotSaved _ -> {}
         }
         consumers.follow(slot, host);
     }
 
-    /// Gives the answer once a new coordinator would give the same.
+    /// Sends the response once the members in `about` are saved, so that it remains valid after a
+    /// coordinator failover.
     private void answer(
             GroupSlot slot,
             ConsumerHost host,
@@ -65,7 +67,7 @@ final class ClassicCalls {
                         });
     }
 
-    // ---- joining ----
+    // ---- JoinGroup ----
 
     private void onJoin(GroupSlot slot, ConsumerHost host, GroupEvent.Join join) {
         var subscription =
@@ -110,7 +112,7 @@ final class ClassicCalls {
                 || join.sessionTimeoutMs() > settings.maxSessionTimeoutMs()) {
             return Errors.INVALID_SESSION_TIMEOUT;
         }
-        if (host.isDead() || host.isEmpty()) { // It will be a classic one in a moment.
+        if (host.isDead() || host.isEmpty()) { // It will be a classic group shortly.
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
         var names = join.protocols().stream().map(GroupEvent.Protocol::name).toList();
@@ -127,7 +129,7 @@ final class ClassicCalls {
         return host.group.classics().admit(join.memberId(), join.instanceId(), owned);
     }
 
-    /// To join is to say everything, as in a first report.
+    /// Converts a JoinGroup request to a joining heartbeat with all fields set.
     private Heartbeat report(
             GroupEvent.Join join, String memberId, ConsumerProtocolSubscription subscription) {
         return new Heartbeat(
@@ -157,7 +159,7 @@ final class ClassicCalls {
                 List.of());
     }
 
-    // ---- taking part ----
+    // ---- SyncGroup, Heartbeat and LeaveGroup ----
 
     private void onSync(GroupSlot slot, ConsumerHost host, GroupEvent.Sync sync) {
         var who = new GenerationMember(sync.memberId(), sync.instanceId(), sync.generation());

@@ -21,15 +21,15 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
-/// One group under the classic protocol: the members rebalance by joining a generation, and one of
-/// them, the leader, assigns.
+/// A group that uses the classic protocol: in a rebalance all members join a new generation, and
+/// the group leader computes the assignment.
 ///
-/// Pure: an event and the time go in, effects come out, to be carried out in their order. It starts
-/// no thread, reads no clock and waits for nothing; a call that has to wait is kept as its [Caller]
-/// and answered by a later step.
+/// This is a pure state machine. It takes an event and the time, and returns effects that the
+/// caller performs in order. It starts no thread, reads no clock and never blocks. A request that
+/// has to wait is kept as a [Caller], and a later step produces its response.
 ///
-/// Time is in milliseconds that never go back and started at the wall's time, so that a saved time
-/// stamp means the same to the process that comes after.
+/// Times are monotonic milliseconds that start at the wall-clock time, so that a saved timestamp
+/// remains meaningful after a restart.
 public final class ClassicGroup implements Group {
     static final String TYPE = "classic";
 
@@ -43,21 +43,21 @@ public final class ClassicGroup implements Group {
         this.leaves = new LeaveRules(state);
     }
 
-    /// A group that nobody knows yet.
+    /// Creates a new, empty group.
     public static ClassicGroup empty(String groupId, GroupSettings settings, long nowMs) {
         return new ClassicGroup(new GroupState(groupId, settings, nowMs));
     }
 
-    /// A group as it was saved last: its members go on without a rebalance.
+    /// Restores a group from its saved state. Its members continue without a rebalance.
     public static ClassicGroup restored(GroupImage saved, GroupSettings settings, long nowMs) {
         return new ClassicGroup(GroupState.restored(saved, settings, nowMs));
     }
 
-    /// A group that was one of KIP-848 until now. Its members are called back for a generation of
-    /// their own, and may commit until then.
+    /// Creates a classic group from a downgraded consumer group. The members must rejoin for a new
+    /// generation, and may commit offsets until then.
     ///
-    /// @param saved without a leader
-    /// @param generations in which the members are, by id
+    /// @param saved the group's state, which has no leader
+    /// @param generations the current generation of each member, by member id
     static ClassicGroup movedOver(
             GroupImage saved,
             Map<String, Integer> generations,
@@ -68,13 +68,13 @@ public final class ClassicGroup implements Group {
         return group;
     }
 
-    /// Goes by other settings from the next step on.
+    /// Applies new settings, which take effect in the next step.
     @Override
     public void obey(GroupSettings changed) {
         state.obey(changed);
     }
 
-    /// Takes one step. The caller carries out the effects in their order.
+    /// Processes one event. The caller performs the returned effects in order.
     public List<GroupEffect> step(GroupEvent event, long nowMs) {
         int generationBefore = state.generation();
         switch (event) {
@@ -92,7 +92,8 @@ public final class ClassicGroup implements Group {
         return state.takeEffects();
     }
 
-    /// When [Tick] is due at the latest; [Long#MAX_VALUE] when nothing is.
+    /// Returns the time by which the next [Tick] is due, or [Long#MAX_VALUE] if no timeout is
+    /// pending.
     @Override
     public long wakeAtMs() {
         return state.wakeAtMs();
@@ -103,7 +104,7 @@ public final class ClassicGroup implements Group {
         leaves.expire(nowMs);
     }
 
-    // ---- sync ----
+    // ---- SyncGroup ----
 
     private void onSync(Sync sync, long nowMs) {
         var error = refusal(sync);
@@ -151,7 +152,7 @@ public final class ClassicGroup implements Group {
                 : Errors.NONE;
     }
 
-    /// A member that names its protocol must mean the group's (KIP-559).
+    /// If a request names a protocol type or name, it must match the group's (KIP-559).
     private static boolean contradicts(Optional<String> said, Optional<String> known) {
         return said.isPresent() && known.isPresent() && !said.equals(known);
     }
@@ -163,8 +164,8 @@ public final class ClassicGroup implements Group {
         }
     }
 
-    /// The leader has assigned. Nobody hears of it before it is durable: a coordinator that starts
-    /// again must not know less than the members.
+    /// Saves the leader's assignment. Members receive it only once it is durable, so that no member
+    /// has an assignment that is lost when the coordinator restarts.
     private void onAssignment(Map<String, ByteString> assignments, long nowMs) {
         long bytes = 0;
         for (var member : state.roster().members()) {
@@ -230,14 +231,14 @@ public final class ClassicGroup implements Group {
         return switch (state.phase()) {
             case Phase.Gathering _, Phase.Preparing _ -> Errors.REBALANCE_IN_PROGRESS;
             case Phase.Empty(), Phase.Stable(), Phase.Dead() -> Errors.NONE;
-            case Phase.Completing _ -> Errors.NONE; // It heartbeats while it assigns, or waits to.
+            case Phase.Completing _ -> Errors.NONE; // Members also heartbeat during the sync phase.
         };
     }
 
-    /// Decides whether offsets may be committed in that name, and takes it as a sign of life.
+    /// Validates an offset commit and renews the member's session.
     ///
-    /// @param memberId empty for a client that assigns partitions to itself
-    /// @param generation -1 for the same
+    /// @param memberId empty for a client that assigns partitions manually
+    /// @param generation -1 for a client that assigns partitions manually
     public Errors admitCommit(
             String memberId, Optional<String> instanceId, int generation, long nowMs) {
         var error = validateCommitter(memberId, instanceId, generation);
@@ -271,7 +272,7 @@ public final class ClassicGroup implements Group {
             return Errors.NONE;
         }
         if (generation < 0 && memberId.isEmpty() && instanceId.isEmpty()) {
-            return Errors.UNKNOWN_MEMBER_ID; // The group is in use by members that coordinate.
+            return Errors.UNKNOWN_MEMBER_ID; // A group with members accepts only their commits.
         }
         var error = state.roster().check(memberId, instanceId);
         if (error != Errors.NONE) {
@@ -290,9 +291,8 @@ public final class ClassicGroup implements Group {
         return admitCommit(memberId, instanceId, generation, nowMs);
     }
 
-    // ---- deleting ----
+    // ---- deletion ----
 
-    /// Marks the group deleted, which only an empty one can be.
     @Override
     public Errors delete() {
         return switch (state.phase()) {
@@ -307,7 +307,6 @@ public final class ClassicGroup implements Group {
         };
     }
 
-    /// Whether an operator may delete offsets at all; [#reads(String)] decides by topic.
     @Override
     public Errors admitOffsetDelete() {
         return switch (state.phase()) {
@@ -319,7 +318,7 @@ public final class ClassicGroup implements Group {
         };
     }
 
-    /// What other kinds of members read is not known here.
+    /// The subscriptions of other protocol types cannot be parsed.
     private Errors onlyForConsumers() {
         return isConsumer() ? Errors.NONE : Errors.NON_EMPTY_GROUP;
     }
@@ -328,8 +327,8 @@ public final class ClassicGroup implements Group {
         return state.protocolType().equals(Optional.of(Subscriptions.CONSUMER));
     }
 
-    /// True if the members read that topic, or if they may: consumers whose subscription cannot be
-    /// understood, or is not known yet.
+    /// Returns true if a member subscribes to the topic, or if the members are consumers whose
+    /// subscriptions are malformed or not known yet.
     @Override
     public boolean reads(String topic) {
         return state.roster().size() > 0
@@ -340,7 +339,6 @@ public final class ClassicGroup implements Group {
 
     // ---- views ----
 
-    /// Nobody is a member or about to become one.
     @Override
     public boolean isIdle() {
         return state.phase() instanceof Phase.Empty && state.roster().pending().isEmpty();
@@ -361,12 +359,11 @@ public final class ClassicGroup implements Group {
         return state.phase() instanceof Phase.Stable;
     }
 
-    /// As Kafka's tools show it, such as `PreparingRebalance`.
+    /// Returns Kafka's name for the group's state, such as `PreparingRebalance`.
     public String stateName() {
         return state.phase().shownAs();
     }
 
-    /// When the group came to its present state.
     @Override
     public long stateSinceMs() {
         return state.stateSinceMs();
@@ -382,7 +379,6 @@ public final class ClassicGroup implements Group {
         return state.generation();
     }
 
-    /// Empty for a group that only ever had offsets.
     @Override
     public Optional<String> protocolType() {
         return state.protocolType();
@@ -396,24 +392,23 @@ public final class ClassicGroup implements Group {
         return state.roster().leaderId();
     }
 
-    /// What the members read together; empty when it is not known.
     @Override
     public Optional<Set<String>> subscribedTopics() {
         return state.subscribedTopics();
     }
 
-    /// The group as it is saved; while a generation is formed it is neither the last nor the next.
+    /// Returns the group's state in the form in which it is saved. During a rebalance it represents
+    /// neither the previous nor the next generation.
     GroupImage image() {
         return state.image();
     }
 
-    /// Who is or is about to become a member.
+    /// Returns the members, including those that wait for their first generation.
     Collection<Member> roster() {
         return state.roster().members();
     }
 
-    /// The members; metadata and assignment are the generation's, and stand only while
-    /// [#isStable()].
+    /// Returns the members. Their metadata and assignments are valid only while [#isStable()].
     public List<GroupImage.Member> members() {
         return state.image().members();
     }

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What members of KIP-848 ask of the groups of one table. Called by tasks of the table.
+/// Processes consumer protocol (KIP-848) requests for the groups of one coordinator shard. Must be
+/// called on its serial executor.
 final class ConsumerCalls {
     private final GroupTable table;
     private final Slots<GroupSlot> slots;
@@ -40,13 +41,14 @@ final class ConsumerCalls {
         this.topics = topics;
     }
 
-    /// Time has passed.
+    /// Removes the members that have timed out.
     void expire(GroupSlot slot, ConsumerHost host) {
         host.group.expire(table.nowMs());
         follow(slot, host);
     }
 
-    /// After every step: saves what is new, and tells of it.
+    /// Records new rebalances, then downgrades the group or saves its changes. Must be called after
+    /// every step.
     void follow(GroupSlot slot, ConsumerHost host) {
         chronicler.tell(slot.id(), host.group.takeEpisodes());
         if (slots.holds(slot) && isToBecomeClassic(slot, host)) {
@@ -57,14 +59,14 @@ final class ConsumerCalls {
         }
     }
 
-    // ---- moving over ----
+    // ---- migration ----
 
     private boolean isToBecomeClassic(GroupSlot slot, ConsumerHost host) {
         return host.group.classics().areAmongThemselves()
                 && table.consumerSettings(slot.id()).migration().allowsDowngrade();
     }
 
-    /// The last member of KIP-848 is gone: the others agree among themselves again.
+    /// Converts the group to a classic group after its last consumer protocol member has left.
     private void becomeClassic(GroupSlot slot, ConsumerHost host) {
         var known = host.group.view();
         var image = Migration.downgraded(known, topics.get(), table.nowMs());
@@ -91,7 +93,8 @@ final class ConsumerCalls {
         slots.settle(successor);
     }
 
-    /// Somebody of KIP-848 reports to a classic group, or to one that nobody knows.
+    /// Processes a ConsumerGroupHeartbeat for a classic group. A group that does not exist is
+    /// represented as an empty classic group.
     private CompletableFuture<Answer> onClassic(
             GroupSlot slot,
             ClassicGroup classic,
@@ -115,9 +118,9 @@ final class ConsumerCalls {
         return upgrade(slot, classic, beat, resolved);
     }
 
-    /// Members of a classic group go on in one of KIP-848, in which they are served as well.
+    /// Converts a classic group to a consumer group, which continues to serve the classic members.
     ///
-    /// @param joins whom that is done for
+    /// @param joins the heartbeat of the joining member that triggers the upgrade
     private CompletableFuture<Answer> upgrade(
             GroupSlot slot,
             ClassicGroup classic,
@@ -129,7 +132,7 @@ final class ConsumerCalls {
         var answer = group.heartbeat(joins, resolved, topics.get(), settings, table.nowMs());
         if (answer.error() != Errors.NONE) {
             slots.settle(slot);
-            return CompletableFuture.completedFuture(answer); // Nobody moves for that.
+            return CompletableFuture.completedFuture(answer); // A rejected join upgrades nothing.
         }
         var host = table.host(group);
         var successor = table.replace(slot, host);
@@ -166,7 +169,7 @@ final class ConsumerCalls {
                 });
     }
 
-    /// Takes the report of a member of KIP-848.
+    /// Processes a ConsumerGroupHeartbeat.
     CompletableFuture<Answer> heartbeat(
             String groupId, Heartbeat beat, @Nullable ResolvedRegex resolved) {
         var slot = slots.get(groupId);
@@ -184,7 +187,8 @@ final class ConsumerCalls {
                         topics.get(),
                         table.consumerSettings(groupId),
                         table.nowMs());
-        // A save would be refused to a node that has been succeeded: without one it has to ask.
+        // The quorum rejects the saves of a deposed coordinator. A response that assigns partitions
+        // without a save needs an explicit ownership check instead.
         boolean givesAgain = gives(answer, beat) && host.group.isSaved(beat.memberId());
         var told =
                 GroupAnswer.sendsAway(answer.error()) || givesAgain
@@ -194,13 +198,14 @@ final class ConsumerCalls {
         return told;
     }
 
-    /// Whether the member is to begin to read something, by what it says that it reads.
+    /// Returns true if the response assigns a partition that is not among the owned partitions in
+    /// the heartbeat.
     private static boolean gives(Answer answer, Heartbeat beat) {
         var assigned = answer.assignment().orElse(Set.of());
         return !beat.owned().orElse(assigned).containsAll(assigned);
     }
 
-    /// Empty for a group that does not exist, or whose members speak the classic protocol.
+    /// Returns empty if the group does not exist or is a classic group.
     Optional<ConsumerGroupView> describe(String groupId) {
         var slot = slots.get(groupId);
         var view =
@@ -211,7 +216,7 @@ final class ConsumerCalls {
         return view;
     }
 
-    /// Whether a member of KIP-848 may read the group's offsets.
+    /// Validates the member id and epoch of an OffsetFetch request.
     Errors admitFetch(String groupId, @Nullable String memberId, int memberEpoch) {
         var slot = slots.get(groupId);
         var error =

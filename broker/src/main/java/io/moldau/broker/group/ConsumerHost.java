@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A group of KIP-848 in its table, with the answers that wait until what they tell is saved.
+/// Adapts a [ConsumerGroup] to the [Group] interface, and holds its responses until the changes
+/// that they report are saved.
 final class ConsumerHost implements Group {
     static final String TYPE = "consumer";
 
@@ -27,8 +28,8 @@ final class ConsumerHost implements Group {
         this.group = group;
     }
 
-    /// What members are told until the store has forgotten the group; they ask again. Whoever came
-    /// before would go with it.
+    /// The retriable response to heartbeats while the group's deletion is in flight. A member that
+    /// joined now would be deleted with the group.
     static Answer isBeingDeleted(String groupId) {
         return refused(
                 Errors.COORDINATOR_NOT_AVAILABLE, "Group %s is being deleted.".formatted(groupId));
@@ -42,22 +43,23 @@ final class ConsumerHost implements Group {
                         .formatted(groupId, reason));
     }
 
-    /// What a member is told that the group has gone on without, as a classic one.
+    /// The response to a heartbeat from a member of a consumer group that is now a classic group or
+    /// no longer exists.
     ///
-    /// @param exists clients take a group that is not there for the end
+    /// @param exists if false, the error is `GROUP_ID_NOT_FOUND`, which clients treat as fatal
     static Answer isToJoin(String groupId, boolean exists) {
         return exists
-                ? refused(Errors.UNKNOWN_MEMBER_ID, "There is no such member; it is to join again.")
-                : refused(Errors.GROUP_ID_NOT_FOUND, "There is no group %s.".formatted(groupId));
+                ? refused(Errors.UNKNOWN_MEMBER_ID, "The member is not in the group and must rejoin.")
+                : refused(Errors.GROUP_ID_NOT_FOUND, "Group %s does not exist.".formatted(groupId));
     }
 
     private static Answer refused(Errors error, String message) {
         return new Answer(error, message, "", 0, 0, Optional.empty());
     }
 
-    /// The answer, as soon as a new coordinator would give the same.
+    /// Completes with the response once it would remain valid after a coordinator failover.
     ///
-    /// @param about members whose coming, change or going is told
+    /// @param about the members whose addition, change or removal must be saved first
     <T> CompletableFuture<T> whenSaved(Collection<String> about, T answer) {
         return about.stream().allMatch(group::isSaved)
                 ? CompletableFuture.completedFuture(answer)
@@ -68,7 +70,7 @@ final class ConsumerHost implements Group {
         return untold;
     }
 
-    // ---- as its table sees it ----
+    // ---- Group ----
 
     @Override
     public String groupId() {
@@ -90,7 +92,7 @@ final class ConsumerHost implements Group {
         return group.isEmpty();
     }
 
-    /// What the members read is known at any time.
+    /// A consumer group has no join phase in which its subscriptions are unknown.
     @Override
     public boolean isStable() {
         return !group.isEmpty();
@@ -171,7 +173,7 @@ final class ConsumerHost implements Group {
 
     @Override
     public void obey(GroupSettings changed) {
-        // Each report is taken with the settings of its moment.
+        // The current settings are passed with each heartbeat.
     }
 
     @Override
@@ -186,7 +188,8 @@ final class ConsumerHost implements Group {
                 group.view().members().stream().map(ConsumerHost::asClassic).toList());
     }
 
-    /// Who it is; what it reads is told in another way.
+    /// Converts only the member's identity. ConsumerGroupDescribe returns its subscription and
+    /// assignment.
     private static GroupImage.Member asClassic(ConsumerGroupView.Member member) {
         var known = member.known();
         return new GroupImage.Member(

@@ -1,7 +1,7 @@
 package io.moldau.broker.group;
 
-/// Offsets of a group that are soon forgotten, unless one of its members comes back.
+/// The offsets of a group that will expire soon unless a member subscribes to their topics.
 ///
-/// @param offsets how many
-/// @param leftMs how long the first of them are kept
+/// @param offsets the number of offsets
+/// @param leftMs the time until the first of them expires
 public record Expiry(String groupId, int offsets, long leftMs) {}

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which groups lose offsets soon. The log says it once of each, when it is found out.
+/// Tracks the groups whose offsets will expire soon, and logs each group once when it is detected.
 final class ExpiryNews {
     private static final Logger LOGGER = LoggerFactory.getLogger(ExpiryNews.class);
 
@@ -18,7 +18,7 @@ final class ExpiryNews {
                     .addKeyValue("group", soon.groupId())
                     .addKeyValue("offsets", soon.offsets())
                     .addKeyValue("inHours", TimeUnit.MILLISECONDS.toHours(soon.leftMs()))
-                    .log("offsets are about to expire: no member of the group reads on");
+                    .log("offsets are about to expire: no member of the group consumes their topics");
         }
     }
 

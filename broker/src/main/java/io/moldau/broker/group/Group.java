@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What its table needs to know of a group, whichever protocol its members speak.
+/// The operations that a coordinator shard needs from both classic groups and consumer groups.
 sealed interface Group permits ClassicGroup, ConsumerHost {
     String groupId();
 
-    /// Generation or epoch; 0 for a group that never had members.
+    /// Returns the generation or the group epoch; 0 for a group that never had members.
     int generation();
 
-    /// Nobody is a member or about to become one.
+    /// Returns true if the group has neither members nor pending member ids.
     boolean isIdle();
 
     boolean isEmpty();
@@ -21,22 +21,24 @@ sealed interface Group permits ClassicGroup, ConsumerHost {
 
     boolean isDead();
 
-    /// When it was last in another state.
+    /// Returns the time at which the group entered its current state.
     long stateSinceMs();
 
-    /// When time is to be told to it, at the latest; [Long#MAX_VALUE] when never.
+    /// Returns the latest time at which the group's timer must fire, or [Long#MAX_VALUE] if none is
+    /// needed.
     long wakeAtMs();
 
-    /// Empty for a group that only ever had offsets.
+    /// Returns the protocol type, or empty for a group that has only ever stored offsets.
     Optional<String> protocolType();
 
-    /// What the members read together; empty when it is not known.
+    /// Returns the union of the members' subscriptions, or empty if it is unknown.
     Optional<Set<String>> subscribedTopics();
 
-    /// True if the members read that topic, or if they may.
+    /// Returns true if a member subscribes to the topic, or if that cannot be ruled out.
     boolean reads(String topic);
 
-    /// Decides whether offsets may be committed in that name, and takes it as a sign of life.
+    /// Validates the member and the generation or epoch of an offset commit. A classic group also
+    /// renews the member's session.
     Errors admitCommit(
             CommitOffsets commit,
             String memberId,
@@ -52,10 +54,11 @@ sealed interface Group permits ClassicGroup, ConsumerHost {
             int generation,
             long nowMs);
 
-    /// Marks the group deleted, which only an empty one can be.
+    /// Marks the group as deleted. Only an empty group can be deleted.
     Errors delete();
 
-    /// Whether an operator may delete offsets at all; [#reads(String)] decides by topic.
+    /// Validates OffsetDelete for the group as a whole. Each topic must also be checked with
+    /// [#reads(String)].
     Errors admitOffsetDelete();
 
     void obey(GroupSettings changed);

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What a caller is told.
+/// The response to a request of the classic protocol.
 public sealed interface GroupAnswer {
-    /// Whether a client that hears this gives up what it owns, or ends: no news for whoever is a
-    /// member at another coordinator.
+    /// Returns true if the error can make a client drop its partitions or fail. A deposed
+    /// coordinator must not send such an error, because the client may be a valid member at the new
+    /// coordinator.
     static boolean sendsAway(Errors error) {
         return error == Errors.UNKNOWN_MEMBER_ID
                 || error == Errors.ILLEGAL_GENERATION
@@ -26,7 +27,8 @@ public sealed interface GroupAnswer {
         };
     }
 
-    /// @param members everybody with their metadata for the leader; empty for the others
+    /// @param members all members with their metadata if the response is for the leader; otherwise
+    ///     empty
     record Joined(
             Errors error,
             String memberId,

@@ -36,16 +36,18 @@ import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Gives every group a thread, a clock and a durable home.
+/// Runs the groups that this node coordinates, schedules their timers and saves their state.
 ///
-/// A group belongs to the table that its id hashes to, whose tasks run one after the other: on the
-/// calling thread where nothing else is under way, else on the one that is at it. What a group
-/// decides is made durable through [MetadataStore] before anybody is told. May be called from any
-/// thread, and answers come on any; no task waits for anything.
+/// A group belongs to the [GroupTable] that its id hashes to. The tasks of one coordinator shard
+/// run serially: on the calling thread if the shard is idle, otherwise on the thread that is
+/// already running its tasks. State is made durable through [MetadataStore] before a response
+/// depends on it. Methods may be called from any thread, futures complete on any thread, and no
+/// task blocks.
 ///
-/// A call for a group that another node coordinates fails with [NotCoordinatorException]. A node
-/// takes groups over as soon as it has applied that it leads their partition: they are in its
-/// image, so there is nothing to load.
+/// A request for a group that another node coordinates fails with [NotCoordinatorException]. A node
+/// becomes the coordinator as soon as it applies the metadata that makes it the leader of the
+/// group's partition. Unlike in Kafka there is no loading phase, because the groups are already in
+/// the metadata image.
 public final class GroupCoordinator implements ImageListener, AutoCloseable {
     private final Shards shards;
     private final MetadataStore store;
@@ -58,7 +60,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     private volatile boolean closing;
 
     /// @param self this node's id
-    /// @param shards may be shared; not closed by this
+    /// @param shards may be shared; this class does not close them
     public GroupCoordinator(
             int self, Shards shards, MetadataStore store, GroupSettings settings, Clock clock) {
         this.shards = shards;
@@ -81,16 +83,16 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                         .toList();
     }
 
-    /// Milliseconds that began at the wall's time and never go back.
+    /// Returns a monotonic millisecond clock that starts at the current wall-clock time.
     private static LongSupplier steadyMs(Clock clock) {
         long startMs = clock.wallMs();
         long startNanos = clock.monotonicNanos();
         return () -> startMs + TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos);
     }
 
-    /// Takes over the groups that this node coordinates, and begins to look for expired offsets.
-    /// Call it once the store shows the node's own registration: what it had led in a life before
-    /// is not its own any more. Until then every group is coordinated elsewhere.
+    /// Loads the groups that this node coordinates and starts the periodic offset expiry. Call it
+    /// once the store contains the node's current registration, so that leaderships of the previous
+    /// incarnation are not used. Until then the node coordinates no group.
     public void start() {
         topics = Topics.of(store.image());
         seats.open();
@@ -100,14 +102,14 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         }
     }
 
-    /// Goes by other settings, with the groups that it has as with those to come.
+    /// Applies new settings to existing and future groups.
     public void obey(GroupSettings changed) {
         settings = changed;
         tables.forEach(table -> table.strand().executeLater(() -> table.obey(changed)));
     }
 
-    /// To be told of every image: groups come and go with the partitions of `__consumer_offsets`
-    /// that this node leads.
+    /// Must be called for every image. Loads and unloads groups when the leadership of
+    /// `__consumer_offsets` partitions changes.
     @Override
     public void published(ClusterImage before, ClusterImage after) {
         topics = topics.after(before, after);
@@ -140,17 +142,17 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         }
     }
 
-    /// Whether this node coordinates the group; reading its offsets needs no more than that.
+    /// Returns true if this node coordinates the group, which is sufficient to read its offsets.
     public boolean coordinates(String groupId) {
         return !closing && seats.isHere(groupId);
     }
 
-    /// One task per group, so that what members ask for comes in between.
+    /// Submits one task per group, so that requests can run in between.
     private void sweep(GroupTable table) {
         long wallMs = clock.wallMs();
         var groupIds = storedGroups();
         groupIds.addAll(table.loadedIds());
-        groupIds.addAll(expiryNews.groups()); // Some may be gone altogether.
+        groupIds.addAll(expiryNews.groups()); // Some of these may have been deleted.
         for (var groupId : groupIds) {
             if (table.equals(table(groupId))) {
                 table.strand()
@@ -177,8 +179,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return soon;
     }
 
-    /// Groups that lose offsets soon, as they are now; only those are looked at that were found
-    /// when expired offsets were looked for.
+    /// Returns the groups whose offsets will expire soon, with current values. Only groups that the
+    /// periodic expiry check has detected are examined.
     public CompletableFuture<List<Expiry>> expiring() {
         long wallMs = clock.wallMs();
         var found =
@@ -193,15 +195,15 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 .thenApply(_ -> found.stream().flatMap(each -> each.join().stream()).toList());
     }
 
-    /// Looks for expired offsets now.
+    /// Starts an offset expiry check immediately.
     void expireOffsets() {
         tables.forEach(table -> table.strand().executeLater(() -> sweep(table)));
     }
 
-    /// Hands a member's call to its group.
+    /// Passes a classic protocol request to its group.
     ///
-    /// @param type the kind of answer that the event has
-    /// @param event made with the caller that the answer is for
+    /// @param type the type of the response to the event
+    /// @param event creates the event from the caller that receives the response
     public <A extends GroupAnswer> CompletableFuture<A> ask(
             String groupId, Class<A> type, Function<Caller, GroupEvent> event) {
         var call = new Call<>(type);
@@ -213,7 +215,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 });
     }
 
-    /// Whether all nodes of the cluster know of groups of KIP-848.
+    /// Returns true if the cluster's feature level supports consumer groups (KIP-848).
     public boolean servesConsumerGroups() {
         return store.image().featureLevel() >= ClusterImage.CONSUMER_GROUPS_LEVEL;
     }
@@ -252,14 +254,14 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                                 table -> table.consumers().heartbeat(groupId, beat, resolved)));
     }
 
-    /// @return empty for a group that nobody knows, or whose members speak the classic protocol
+    /// @return empty if the group does not exist or is a classic group
     public CompletableFuture<Optional<ConsumerGroupView>> describeConsumers(String groupId) {
         return fromGroup(
                 groupId,
                 table -> CompletableFuture.completedFuture(table.consumers().describe(groupId)));
     }
 
-    /// Whether a member of KIP-848 may read its group's offsets.
+    /// Validates the member id and epoch of an OffsetFetch request.
     public CompletableFuture<Errors> admitFetch(
             String groupId, @Nullable String memberId, int memberEpoch) {
         return fromGroup(
@@ -269,10 +271,11 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                                 table.consumers().admitFetch(groupId, memberId, memberEpoch)));
     }
 
-    /// Commits offsets in a member's name, or in nobody's with generation -1.
+    /// Commits offsets for a member, or with generation -1 for a client that is not a member.
     ///
     /// @param supportsMemberEpochs whether the request version is that of KIP-848 or later
-    /// @return once it is durable; refused if the member may not commit
+    /// @return completes once the commit is durable, or with a rejection if the member may not
+    ///     commit
     public CompletableFuture<Outcome> commit(
             CommitOffsets commit,
             String memberId,
@@ -291,10 +294,11 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                                         supportsMemberEpochs));
     }
 
-    /// Has offsets committed together with a transaction, in a member's name or in nobody's: the
-    /// producer's epoch fences it as well.
+    /// Commits offsets as part of a transaction. The member is optional; the producer epoch also
+    /// fences the commit.
     ///
-    /// @param form the command that says so, of the commit as its coordinator sends it
+    /// @param form wraps the commit, which by then carries the coordinator epoch, in the
+    ///     transaction's command
     public CompletableFuture<Outcome> commitInTransaction(
             CommitOffsets commit,
             String memberId,
@@ -309,7 +313,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                                         commit, memberId, instanceId, generation, form));
     }
 
-    /// @return the error by topic, or the one that holds for the whole call under `""`
+    /// @return the errors by topic, or a top-level error under the key `""`
     public CompletableFuture<Map<String, Errors>> deleteOffsets(
             String groupId, List<TopicPartitions> topics) {
         return fromGroup(groupId, table -> table.offsets().delete(groupId, topics));
@@ -319,19 +323,20 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return fromGroup(groupId, table -> table.delete(groupId));
     }
 
-    /// @return empty for a group that nobody knows
+    /// @return empty if the group does not exist
     public CompletableFuture<Optional<GroupView>> describe(String groupId) {
         return fromGroup(
                 groupId, table -> CompletableFuture.completedFuture(table.describe(groupId)));
     }
 
-    /// What befell a group while this node coordinated it, oldest first; the last times only.
+    /// Returns the most recent rebalances of the group while this node was its coordinator, oldest
+    /// first.
     public CompletableFuture<List<Episode>> storyOf(String groupId) {
         var table = table(groupId);
         return CompletableFuture.supplyAsync(() -> table.storyOf(groupId), table.strand());
     }
 
-    /// All groups of this node that have members, saved state or offsets.
+    /// Lists the groups of this coordinator that have members, saved state or offsets.
     public CompletableFuture<Collection<GroupView>> list() {
         var perShard =
                 tables.stream()
@@ -374,7 +379,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return ids;
     }
 
-    /// A group that is not in memory has no members.
+    /// Describes a group that is not loaded, and therefore has no members.
     private GroupView stored(String groupId) {
         if (store.image().consumerGroup(groupId) != null) {
             return GroupView.stored(groupId, ConsumerHost.TYPE, Subscriptions.CONSUMER);
@@ -402,10 +407,10 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     }
 
     private static CoordinatorNotAvailableException stopping() {
-        return new CoordinatorNotAvailableException("The broker is stopping.");
+        return new CoordinatorNotAvailableException("The broker is shutting down.");
     }
 
-    /// Answers every call that waits; call it before the shards are closed.
+    /// Fails all pending requests. Must be called before the shards are closed.
     @Override
     public void close() {
         closing = true;

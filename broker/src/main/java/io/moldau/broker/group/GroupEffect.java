@@ -4,7 +4,7 @@ import io.moldau.broker.group.story.Cause;
 import io.moldau.metadata.GroupImage;
 import java.util.List;
 
-/// What a step asks its caller to do, in this order.
+/// An action that a step of [ClassicGroup] returns. The caller performs the actions in order.
 public sealed interface GroupEffect {
 
     record Answer(Caller caller, GroupAnswer answer) implements GroupEffect {}
@@ -12,10 +12,12 @@ public sealed interface GroupEffect {
     /// Make `group` durable, then report [GroupEvent.Saved] or [GroupEvent.NotSaved].
     record Save(long saveId, GroupImage group) implements GroupEffect {}
 
-    /// A rebalance is over its join phase; tell whoever asks why it was.
+    /// Reports that a rebalance has completed its join phase, for the log and the rebalance
+    /// history.
     ///
-    /// @param causes who joined, left or expired, oldest first; the first few when there were many
-    /// @param leaderId empty when nobody is left
+    /// @param causes the members that joined, left or timed out, oldest first; limited to the first
+    ///     few
+    /// @param leaderId empty if the group has no members
     record Rebalanced(
             int generation,
             int memberCount,

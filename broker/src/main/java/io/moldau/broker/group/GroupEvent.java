@@ -6,18 +6,19 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What can happen to a group.
+/// An input of the [ClassicGroup] state machine.
 public sealed interface GroupEvent {
 
-    /// A member asks to take part in the next generation.
+    /// A JoinGroup request.
     ///
-    /// @param memberId empty when the member has none yet
-    /// @param newMemberId the id to give it then; chance comes from outside
-    /// @param idRoundTrip the client understands MEMBER_ID_REQUIRED (v4+): a dynamic member gets
-    ///   its id first and joins with the second call, so that a lost answer leaves no ghost
-    ///   (KIP-394)
-    /// @param maySkipAssignment the client understands `skipAssignment` (v9+, KIP-814)
-    /// @param reason why, in the client's words; empty when it gave none (KIP-800)
+    /// @param memberId empty if the member has no id yet
+    /// @param newMemberId the id to assign in that case; the caller generates it, so that the group
+    ///     stays deterministic
+    /// @param idRoundTrip the client supports `MEMBER_ID_REQUIRED` (v4+): a dynamic member first
+    ///     receives its id and joins with a second request, so that a lost response leaves no
+    ///     orphaned member (KIP-394)
+    /// @param maySkipAssignment the client supports `skipAssignment` (v9+, KIP-814)
+    /// @param reason the client's reason for joining, or empty (KIP-800)
     record Join(
             Caller caller,
             String memberId,
@@ -34,7 +35,7 @@ public sealed interface GroupEvent {
             String reason)
             implements GroupEvent {}
 
-    /// A member asks for its assignment; the leader brings everybody's along.
+    /// A SyncGroup request. The leader's request contains the assignments of all members.
     record Sync(
             Caller caller,
             String memberId,
@@ -50,24 +51,25 @@ public sealed interface GroupEvent {
 
     record Leave(Caller caller, List<Leaver> leavers) implements GroupEvent {}
 
-    /// @param memberId may be empty for a static member, which an operator removes by its instance
+    /// @param memberId may be empty for a static member, which an admin client removes by its
+    ///     instance id
     record Leaver(String memberId, Optional<String> instanceId, String reason) {}
 
-    /// Time has passed: at the latest when [ClassicGroup#wakeAtMs()] said so.
+    /// A timer event, due no later than [ClassicGroup#wakeAtMs()].
     record Tick() implements GroupEvent {}
 
-    /// The state of effect [GroupEffect.Save] is applied.
+    /// The state of a [GroupEffect.Save] has been applied.
     record Saved(long saveId) implements GroupEvent {}
 
-    /// It is not, and will not be.
+    /// A [GroupEffect.Save] was rejected, or its outcome is unknown.
     record NotSaved(long saveId, Errors error) implements GroupEvent {}
 
-    /// This node no longer coordinates the group, or is about to stop.
+    /// This node is no longer the group's coordinator, or is shutting down.
     record Resign() implements GroupEvent {}
 
-    /// A group of KIP-848 takes this one's place, with the same members.
+    /// The group has been upgraded to a consumer group with the same members.
     record GiveWay() implements GroupEvent {}
 
-    /// One way to assign that a member offers, with what the assignor needs to know of it.
+    /// An assignment protocol that a member supports, with the member's metadata for that assignor.
     record Protocol(String name, ByteString metadata) {}
 }

@@ -9,8 +9,8 @@ import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What is saved of a group, and what is sent again where a save was given up. Outcomes come in a
-/// task of the table.
+/// Saves and deletes groups, and retries commands whose outcome is unknown. Futures complete on the
+/// coordinator shard's serial executor.
 final class GroupSaves {
     private final Slots<GroupSlot> slots;
     private final Commands<GroupSlot> commands;
@@ -20,7 +20,7 @@ final class GroupSaves {
         this.commands = commands;
     }
 
-    /// Saves a classic group whole.
+    /// Saves the complete state of a classic group.
     CompletableFuture<Outcome> save(GroupSlot slot, GroupImage group) {
         var command = new SaveGroup(group, slot.coordinatorEpoch());
         return commands.save(slot, command, () -> saveAgain(slot));
@@ -31,7 +31,7 @@ final class GroupSaves {
         return commands.save(slot, command, () -> saveAgain(slot));
     }
 
-    /// While a generation is formed nothing is to be done: once it is, it is saved.
+    /// A group in a rebalance needs no retry, because it is saved when the rebalance completes.
     private void saveAgain(GroupSlot slot) {
         if (slot.group.isDead()) {
             Commands.watch(slot, delete(slot));
@@ -41,9 +41,9 @@ final class GroupSaves {
         }
     }
 
-    /// Saves what has changed among the members of a group that saves them one by one. What changes
-    /// meanwhile goes into the next save, and so does what nobody knows the fate of. A group that
-    /// was deleted, or has given way to one of the other kind, would take that one's place.
+    /// Saves the changed members of a consumer group, with one save in flight at a time. The next
+    /// save contains the changes made meanwhile and those whose outcome is unknown. A group that
+    /// was deleted or replaced is not saved, because that would overwrite its successor.
     void saveMembers(GroupSlot slot, ConsumerHost host) {
         if (host.isDead() || !slots.holds(slot)) {
             host.untold().failUnknown();

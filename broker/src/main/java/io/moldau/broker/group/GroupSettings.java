@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
-/// The broker settings that groups obey, under Kafka's names.
+/// The broker settings of the group coordinator.
 ///
-/// @param maxSize members of one group
-/// @param offsetsRetentionMs how long offsets outlive their group
-/// @param maxBytes metadata and assignments of one classic group
-/// @param consumers what groups of KIP-848 go by that have no settings of their own
+/// @param maxSize the maximum number of members of a classic group
+/// @param offsetsRetentionMs how long the offsets of an empty group are retained
+/// @param maxBytes the maximum size of the member metadata and assignments of a classic group
+/// @param consumers the defaults for consumer groups, which group configs can override
 public record GroupSettings(
         int minSessionTimeoutMs,
         int maxSessionTimeoutMs,
@@ -24,8 +24,8 @@ public record GroupSettings(
         ConsumerGroupSettings consumers,
         int maxBytes) {
 
-    /// Member ids given out and not yet used, per group. A client that gets no id is told to try
-    /// again, and those that were given expire with the session timeout.
+    /// The maximum number of issued but unused member ids per group. Above it a joining client gets
+    /// a retriable error. An unused id expires after the session timeout.
     static final int PENDING_MEMBERS_MAX = 10_000;
 
     private static final int DEFAULT_MAX_BYTES = 1_048_588;
@@ -33,8 +33,8 @@ public record GroupSettings(
     /// A group is saved in one metadata command, which also holds its members' ids and hosts.
     private static final int LARGEST_MAX_BYTES = 7 << 20;
 
-    /// A new member cannot heartbeat before its first generation, so its death would go unnoticed
-    /// while a long rebalance lasts: it is asked to join again after this.
+    /// A new member cannot heartbeat before its first generation, so its failure would not be
+    /// detected during a long rebalance. After this timeout it is removed and must join again.
     static final int NEW_MEMBER_JOIN_TIMEOUT_MS = (int) TimeUnit.MINUTES.toMillis(5);
 
     /// Settings with the default `maxBytes`.
@@ -71,7 +71,7 @@ public record GroupSettings(
                 ConsumerGroupSettings.defaults());
     }
 
-    /// Reads them by Kafka's names.
+    /// Reads the settings by their Kafka names.
     ///
     /// @param migration `group.consumer.migration.policy`
     /// @param assignors `group.consumer.assignors`

@@ -3,7 +3,7 @@ package io.moldau.broker.group;
 import io.moldau.broker.coordinator.Slot;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 
-/// A group in the memory of its table.
+/// A group that is loaded in its coordinator shard.
 final class GroupSlot extends Slot {
     final Group group;
 
@@ -12,7 +12,7 @@ final class GroupSlot extends Slot {
         this.group = group;
     }
 
-    /// For who asks for a group that has no slot here.
+    /// Creates the exception for a request to a group that this node does not coordinate.
     static NotCoordinatorException elsewhere(String groupId) {
         return new NotCoordinatorException(
                 "Group %s is not coordinated by this node.".formatted(groupId));

@@ -18,14 +18,15 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// A group and the moves that it can make: call everybody back, form a generation, settle.
+/// The state of a classic group and its transitions: prepare a rebalance, form a generation, become
+/// stable.
 ///
-/// What members may ask for is in [JoinRules], [LeaveRules] and [ClassicGroup]; this class keeps
-/// roster, phase and parked calls consistent with one another.
+/// [JoinRules], [LeaveRules] and [ClassicGroup] validate the requests. This class keeps the
+/// members, the phase and the deferred requests consistent.
 final class GroupState {
     static final long NEVER = Long.MAX_VALUE;
 
-    /// Causes named one by one in the story of a rebalance.
+    /// The number of reasons that are recorded for one rebalance. Further reasons are only counted.
     private static final int CAUSES_TOLD = 8;
 
     private final String groupId;
@@ -33,7 +34,8 @@ final class GroupState {
     private final Roster roster = new Roster();
     private List<GroupEffect> effects = new ArrayList<>();
 
-    /// Answers that wait for a save: a static member learns its new id when it is durable.
+    /// Responses that wait for a save, by save id. A static member receives its new member id only
+    /// once that is durable.
     private final Map<Long, GroupEffect.Answer> untilSaved = new HashMap<>();
 
     private Phase phase = new Phase.Empty();
@@ -41,7 +43,8 @@ final class GroupState {
     private Optional<String> protocolType = Optional.empty();
     private Optional<String> protocolName = Optional.empty();
 
-    /// What the generation's members read, when they are consumers that say so.
+    /// The topics that the members of this generation subscribe to; empty unless all are consumers
+    /// with a valid subscription.
     private Optional<Set<String>> subscribedTopics = Optional.empty();
 
     private long stateSinceMs;
@@ -57,7 +60,8 @@ final class GroupState {
         this.stateSinceMs = nowMs;
     }
 
-    /// A group as it was saved last. Its members go on where they were; their sessions begin anew.
+    /// Restores a group from its saved state. Members keep their generation and assignment, and
+    /// their sessions restart.
     static GroupState restored(GroupImage saved, GroupSettings settings, long nowMs) {
         var state = new GroupState(saved.groupId(), settings, saved.stateTimestampMs());
         state.generation = saved.generation();
@@ -73,7 +77,7 @@ final class GroupState {
             state.phase = new Phase.Stable();
             state.noteSubscriptions();
             if (saved.leaderId() == null) {
-                var why = "members agree among themselves again: none speaks the new protocol";
+                var why = "downgraded to a classic group: the last consumer protocol member left";
                 state.prepareRebalance(List.of(Cause.of(Kind.PROTOCOL, why)), nowMs);
             }
         }
@@ -92,9 +96,9 @@ final class GroupState {
                 roster.members().stream().map(member -> member.saved(protocol)).toList());
     }
 
-    // ---- moves ----
+    // ---- transitions ----
 
-    /// Calls everybody back for a new generation.
+    /// Starts a rebalance, in which all members must rejoin.
     void prepareRebalance(List<Cause> why, long nowMs) {
         why.forEach(this::noteCause);
         if (phase instanceof Phase.Completing) {
@@ -123,15 +127,15 @@ final class GroupState {
         }
     }
 
-    /// Forms the generation as soon as nobody is missing. While an empty group gathers, everybody
-    /// who is missing is not known yet.
+    /// Completes the join phase if all members have rejoined. This does not apply during the
+    /// initial rebalance delay, which waits for members that are not known yet.
     void completeJoinIfAllAreBack(long nowMs) {
         if (phase instanceof Phase.Preparing && roster.allRejoined()) {
             completeJoin(nowMs);
         }
     }
 
-    /// The join phase is over, because all are back or because time is up.
+    /// Completes the join phase, because all members have rejoined or the deadline has passed.
     void completeJoin(long nowMs) {
         for (var member : roster.listed()) {
             if (!member.hasRejoined() && !member.isStatic()) {
@@ -148,7 +152,8 @@ final class GroupState {
         } else if (roster.electRejoinedLeader()) {
             toCompleting(nowMs);
         } else {
-            // Static members alone, and none of them is back: their sessions decide, not this.
+            // Only static members remain and none has rejoined. Keep waiting: only the session
+            // timeout removes them.
             long deadlineMs = nowMs + Math.max(1, roster.maxRebalanceTimeoutMs());
             phase = new Phase.Preparing(phaseSinceMs(nowMs), deadlineMs);
             wakeBy(deadlineMs);
@@ -186,7 +191,7 @@ final class GroupState {
         }
     }
 
-    /// The assignment is durable: everybody may have theirs.
+    /// Sends the members their assignments, which are now durable.
     void toStable(long nowMs) {
         phase = new Phase.Stable();
         stateSinceMs = nowMs;
@@ -195,7 +200,7 @@ final class GroupState {
         }
     }
 
-    /// Takes back what the leader assigned, or would have.
+    /// Discards the assignments and fails the deferred SyncGroup requests.
     void clearAssignments(Errors error) {
         for (var member : roster.members()) {
             member.assignment(ByteString.EMPTY);
@@ -203,7 +208,7 @@ final class GroupState {
         }
     }
 
-    /// The group is no longer here; calls that wait are sent away to ask again.
+    /// Marks the group as dead and fails all deferred requests, so that the clients retry.
     void toDead(Errors error) {
         phase = new Phase.Dead();
         for (var member : roster.members()) {
@@ -227,7 +232,7 @@ final class GroupState {
         rebalanceOrGoOn(List.of(why), nowMs);
     }
 
-    /// Puts `heir` in the place of a static member; whoever still acts as the old one is fenced.
+    /// Replaces a static member with `heir`, and fences the requests of the old member id.
     void fence(Member old, Member heir) {
         answerJoin(old, Joined.refused(Errors.FENCED_INSTANCE_ID, old.id()));
         answerSync(old, Synced.refused(Errors.FENCED_INSTANCE_ID));
@@ -235,15 +240,17 @@ final class GroupState {
         roster.replace(old, heir);
     }
 
-    /// Takes a member out; whoever waits in its name hears `error`.
+    /// Removes a member and fails its deferred requests with `error`.
     void remove(Member member, Errors error) {
-        // Answered first: whose call waits counts as back, and is to be counted off once only.
+        // Respond first: a member with a deferred join counts as rejoined, and that count must be
+        // decremented exactly once.
         answerJoin(member, Joined.refused(error, member.id()));
         answerSync(member, Synced.refused(error));
         roster.remove(member);
     }
 
-    /// After members came, changed or went: starts a rebalance, or goes on with the one under way.
+    /// Starts a rebalance, or continues the current one, after members have joined, changed or
+    /// left.
     void rebalanceOrGoOn(List<Cause> why, long nowMs) {
         switch (phase) {
             case Phase.Empty(), Phase.Stable() -> prepareRebalance(why, nowMs);
@@ -276,7 +283,7 @@ final class GroupState {
         wakeBy(member.deadlineMs());
     }
 
-    // ---- answers ----
+    // ---- responses ----
 
     Joined currentGeneration(Member member, boolean withMembers, boolean skipAssignment) {
         return currentGeneration(
@@ -332,7 +339,7 @@ final class GroupState {
         effects.add(new GroupEffect.Answer(caller, answer));
     }
 
-    /// Asks for the present state to be made durable.
+    /// Emits an effect that saves the current state, and returns its save id.
     long save() {
         long saveId = ++lastSaveId;
         effects.add(new GroupEffect.Save(saveId, image()));
@@ -343,16 +350,16 @@ final class GroupState {
         untilSaved.put(save(), new GroupEffect.Answer(caller, joined));
     }
 
-    /// @return the answer that waited for that save, or `null`
+    /// @return the response that waited for this save, or `null`
     GroupEffect.@Nullable Answer takeUntilSaved(long saveId) {
         return untilSaved.remove(saveId);
     }
 
-    /// What holds between two steps, whatever members have asked for.
+    /// Checks the invariants that hold between steps, regardless of the requests.
     void checkSound(int generationBefore) {
         check(
                 generation >= generationBefore,
-                "generation fell from %s to %s",
+                "generation decreased from %s to %s",
                 generationBefore,
                 generation);
         int size = roster.size();
@@ -367,7 +374,7 @@ final class GroupState {
     private void checkFormed() {
         check(roster.hasLeader(), "generation %s has no leader", generation);
         int waiting = roster.rejoinedCount();
-        check(waiting == 0, "%s members wait for generation %s, which stands", waiting, generation);
+        check(waiting == 0, "%s members still await a join response although generation %s is formed", waiting, generation);
     }
 
     List<GroupEffect> takeEffects() {
@@ -376,7 +383,7 @@ final class GroupState {
         return taken;
     }
 
-    // ---- the story of a rebalance ----
+    // ---- rebalance reasons ----
 
     private void noteCause(Cause cause) {
         if (causes.size() < CAUSES_TOLD) {
@@ -400,10 +407,10 @@ final class GroupState {
         moreCauses = 0;
     }
 
-    // ---- time ----
+    // ---- timer ----
 
-    /// Remembers that something is due by then. A deadline that moves away leaves an early wake-up
-    /// behind, which costs one look at the members and no more.
+    /// Makes the timer fire no later than `deadlineMs`. If a deadline is extended, the timer still
+    /// fires early, which costs one scan of the members.
     void wakeBy(long deadlineMs) {
         wakeAtMs = Math.min(wakeAtMs, deadlineMs);
     }
@@ -425,7 +432,7 @@ final class GroupState {
         };
     }
 
-    // ---- plain facts ----
+    // ---- accessors ----
 
     private void noteSubscriptions() {
         subscribedTopics = Subscriptions.ofAll(protocolType, protocolName, roster);

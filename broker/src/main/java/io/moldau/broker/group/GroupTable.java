@@ -23,12 +23,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The groups of one strand that this node coordinates: gives each its events, and carries out its
+/// The groups that share one serial executor. It passes events to the groups and performs their
 /// effects.
 ///
-/// Called by tasks of its [#strand()]. In memory are the groups that have members, and those that
-/// something is under way for; the others are in the store and come back when somebody asks for
-/// them.
+/// Must be called on [#strand()]. A group stays loaded while it has members or commands in flight.
+/// Other groups exist only in the store and are loaded on demand.
 final class GroupTable implements Protocol<GroupSlot> {
     private final Strand strand;
     private final MetadataStore store;
@@ -60,7 +59,7 @@ final class GroupTable implements Protocol<GroupSlot> {
         this.classics = new ClassicCalls(this, consumers, topics);
     }
 
-    /// Any thread.
+    /// May be called from any thread.
     Strand strand() {
         return strand;
     }
@@ -76,7 +75,7 @@ final class GroupTable implements Protocol<GroupSlot> {
 
     // ---- members ----
 
-    /// Hands an event to a group of the classic protocol.
+    /// Passes a classic protocol event to a group of either type.
     void step(String groupId, GroupEvent event) {
         var slot = event instanceof GroupEvent.Join ? slotToJoin(groupId) : slots.get(groupId);
         switch (slot.group) {
@@ -92,13 +91,14 @@ final class GroupTable implements Protocol<GroupSlot> {
                         answer(slot, (Call<?>) caller, answer);
                 case GroupEffect.Save save -> save(slot, group, save);
                 case GroupEffect.Rebalanced rebalanced ->
-                        chronicler.rebalanced(group.groupId(), rebalanced, nowMs.getAsLong());
+                        chronicler.onJoinCompleted(group.groupId(), rebalanced, nowMs.getAsLong());
             }
         }
         slots.settle(slot);
     }
 
-    /// Only who is sure to be the coordinator sends anybody away.
+    /// Sends a response. One that fences the member is sent only after this node has confirmed that
+    /// it is still the coordinator.
     void answer(GroupSlot slot, Call<?> caller, GroupAnswer answer) {
         if (!answer.sendsAway()) {
             caller.complete(answer);
@@ -133,7 +133,6 @@ final class GroupTable implements Protocol<GroupSlot> {
         };
     }
 
-    /// What members of KIP-848 ask for.
     ConsumerCalls consumers() {
         return consumers;
     }
@@ -155,7 +154,7 @@ final class GroupTable implements Protocol<GroupSlot> {
         return ofGroup.isEmpty() ? settings.consumers() : settings.consumers().with(ofGroup);
     }
 
-    // ---- operators ----
+    // ---- administration ----
 
     List<Episode> storyOf(String groupId) {
         return chronicler.storyOf(groupId);
@@ -193,7 +192,7 @@ final class GroupTable implements Protocol<GroupSlot> {
         return read;
     }
 
-    /// The groups that the store does not know as well.
+    /// Describes the groups whose state in memory may be newer than in the store.
     List<GroupView> loaded() {
         return slots.all().stream()
                 .filter(slot -> slot.hasCommandsInFlight() || !slot.group.isIdle())
@@ -201,15 +200,14 @@ final class GroupTable implements Protocol<GroupSlot> {
                 .toList();
     }
 
-    /// The groups in memory, those included that only the last commit left there.
+    /// Returns the ids of all loaded groups, including idle ones that an offset commit has loaded.
     Set<String> loadedIds() {
         return slots.all().stream().map(GroupSlot::id).collect(Collectors.toSet());
     }
 
-    // ---- on the runtime ----
+    // ---- runtime callbacks ----
 
-    /// The members of a group that was another's go on in the same generation, with sessions that
-    /// begin anew.
+    /// Loads a group. Its members keep their generation, and their sessions restart.
     @Override
     public GroupSlot restore(String groupId, int coordinatorEpoch) {
         return new GroupSlot(saved(groupId), coordinatorEpoch);
@@ -236,11 +234,11 @@ final class GroupTable implements Protocol<GroupSlot> {
         return GroupSlot.elsewhere(groupId);
     }
 
-    // ---- kinds of groups ----
+    // ---- group types ----
 
-    /// The group for somebody of the classic protocol who joins: one without members becomes one of
-    /// that kind. Not before the store knows that it has none, or they would be back when the group
-    /// is read again.
+    /// Returns the group for a JoinGroup request. An empty consumer group is converted to a classic
+    /// group, but only once its empty state is saved; otherwise reloading the group would restore
+    /// the members that have left.
     private GroupSlot slotToJoin(String groupId) {
         var slot = slots.get(groupId);
         return slot.group instanceof ConsumerHost host && host.isEmpty() && slot.isSaved()
@@ -248,12 +246,12 @@ final class GroupTable implements Protocol<GroupSlot> {
                 : slot;
     }
 
-    /// Puts a group of the other kind in the place of one.
+    /// Replaces a group with one of the other type.
     GroupSlot replace(GroupSlot slot, Group successor) {
         return slots.replace(slot, new GroupSlot(successor, slot.coordinatorEpoch()));
     }
 
-    /// A group without members, whose generations go on from the epochs of the one before.
+    /// Creates an empty classic group whose generation continues from the consumer group's epoch.
     private ClassicGroup classicSuccessor(ConsumerHost before) {
         var saved =
                 new GroupImage(
@@ -287,14 +285,15 @@ final class GroupTable implements Protocol<GroupSlot> {
         return ClassicGroup.restored(saved, settings, nowMs.getAsLong());
     }
 
-    /// Groups with members stay in memory: one that comes from the store was another's.
+    /// A group with members is never unloaded by its coordinator, so loading one means that the
+    /// coordinator has changed.
     private void noteTakeover(String groupId, int epoch, int memberCount) {
         if (memberCount > 0) {
             chronicler.tookOver(groupId, epoch, memberCount, nowMs.getAsLong());
         }
     }
 
-    /// Somebody is or was a member, or offsets are committed or pending.
+    /// Returns true if the group has or had members, or has committed or pending offsets.
     boolean exists(GroupSlot slot) {
         var groupId = slot.id();
         return slot.group.generation() > 0

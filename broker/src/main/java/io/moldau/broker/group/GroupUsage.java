@@ -10,7 +10,7 @@ import java.util.Collection;
 public record GroupUsage(long members, long bytes) {
     static final GroupUsage NONE = new GroupUsage(0, 0);
 
-    /// Must run on the executor of the slots' table.
+    /// Must run on the serial executor of the entries' coordinator shard.
     static GroupUsage of(Collection<GroupSlot> slots, ClusterImage image) {
         long members = 0;
         long bytes = 0;

@@ -3,11 +3,11 @@ package io.moldau.broker.group;
 import io.moldau.metadata.GroupImage;
 import java.util.List;
 
-/// A group as operators see it.
+/// A snapshot of a group for DescribeGroups and ListGroups.
 ///
-/// @param type `classic` or `consumer`, as Kafka's tools call it
-/// @param protocolName the assignor; meaningful while `stable`
-/// @param members metadata and assignment stand only while `stable`
+/// @param type `classic` or `consumer`, as in Kafka's tools
+/// @param protocolName the assignor; valid only if `stable`
+/// @param members their metadata and assignments are valid only if `stable`
 public record GroupView(
         String groupId,
         String type,
@@ -21,7 +21,7 @@ public record GroupView(
         return type.equals(ClassicGroup.TYPE);
     }
 
-    /// One that is not in memory: it has no members.
+    /// Describes a group that is not loaded, and therefore has no members.
     static GroupView stored(String groupId, String type, String protocolType) {
         return new GroupView(groupId, type, "Empty", protocolType, "", false, List.of());
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Who may join, and what a join sets off.
+/// Validates and processes the JoinGroup requests of a classic group.
 final class JoinRules {
     private final GroupState group;
     private final Roster roster;
@@ -74,8 +74,8 @@ final class JoinRules {
                 .sum();
     }
 
-    /// In a rebalance those count who are back, so that a full group's members can replace one
-    /// another; otherwise all members count.
+    /// During a rebalance only members that have rejoined count toward the limit, so that the
+    /// members of a full group can be replaced. Otherwise all members count.
     private boolean isFull(Join join) {
         int max = group.settings().maxSize();
         var member = roster.get(join.memberId());
@@ -88,7 +88,7 @@ final class JoinRules {
         };
     }
 
-    /// A static member that comes back takes its own place and no other.
+    /// A restarted static member replaces its previous entry, so the group does not grow.
     private boolean isHeir(Join join) {
         return roster.ofInstance(join.instanceId()) != null;
     }
@@ -126,7 +126,7 @@ final class JoinRules {
     private void onKnownMember(Join join, long nowMs) {
         if (roster.pending().containsKey(join.memberId())) {
             if (join.instanceId().isPresent()) {
-                refuse(join, Errors.UNKNOWN_MEMBER_ID); // Ids are given to dynamic members only.
+                refuse(join, Errors.UNKNOWN_MEMBER_ID); // Only dynamic members get pending ids.
                 return;
             }
             roster.pending().remove(join.memberId());
@@ -144,21 +144,22 @@ final class JoinRules {
                     rejoin(join, member, Kind.CALLED_BACK, "rejoined", nowMs);
             case Phase.Completing _ -> {
                 if (member.protocols().equals(join.protocols())) {
-                    repeatGeneration(join, member, nowMs); // The answer to its join was lost.
+                    repeatGeneration(join, member, nowMs); // Its join response was lost.
                 } else {
-                    rejoin(join, member, Kind.SUBSCRIPTION, "rejoined with other protocols", nowMs);
+                    rejoin(join, member, Kind.SUBSCRIPTION, "rejoined with different protocols", nowMs);
                 }
             }
             case Phase.Stable() -> {
                 if (roster.isLeader(member)) {
-                    // It has seen a change that it must assign anew for, such as more partitions.
-                    rejoin(join, member, Kind.TOPICS, "leader asked for a new assignment", nowMs);
+                    // The leader has seen a change that needs a new assignment, such as added
+                    // partitions.
+                    rejoin(join, member, Kind.TOPICS, "rejoined as the leader to compute a new assignment", nowMs);
                 } else if (!member.protocols().equals(join.protocols())) {
                     rejoin(
                             join,
                             member,
                             Kind.SUBSCRIPTION,
-                            "rejoined with another subscription",
+                            "rejoined with a different subscription",
                             nowMs);
                 } else {
                     repeatGeneration(join, member, nowMs);
@@ -180,13 +181,13 @@ final class JoinRules {
         group.answer(join.caller(), group.currentGeneration(member, withMembers, false));
     }
 
-    /// A static member has restarted and forgotten its member id. If nothing else changed it takes
-    /// its old assignment, and nobody else notices.
+    /// Processes the join of a static member that has restarted and has no member id. If its
+    /// protocol and subscription are unchanged, it keeps its assignment without a rebalance.
     private void onStaticReturn(Join join, Member old, long nowMs) {
         var leaderBefore = roster.leaderId().orElse("");
         var heir = new Member(join.newMemberId(), join);
         group.fence(old, heir);
-        var cause = cause(heir, Kind.CAME_BACK, "came back", join.reason());
+        var cause = cause(heir, Kind.CAME_BACK, "rejoined after a restart", join.reason());
         switch (group.phase()) {
             case Phase.Stable() -> {
                 if (changesNothing(old, heir)) {
@@ -196,7 +197,8 @@ final class JoinRules {
                     group.prepareRebalance(List.of(cause), nowMs);
                 }
             }
-            // The leader may be assigning to the old id at this moment: begin again.
+            // The leader may be assigning partitions to the old member id, so the join phase must
+            // run again.
             case Phase.Completing _, Phase.Gathering _, Phase.Preparing _ -> {
                 group.parkJoin(heir, join.caller(), nowMs);
                 group.rebalanceOrGoOn(List.of(cause), nowMs);
@@ -208,8 +210,8 @@ final class JoinRules {
     private void takePlace(Join join, Member heir, String leaderBefore, long nowMs) {
         group.renewSession(heir, nowMs);
         boolean leads = roster.isLeader(heir);
-        // An older client that finds itself leader would assign anew: it is told the leader is
-        // another, which is true of the id.
+        // A client without `skipAssignment` would compute a new assignment if it were the leader.
+        // It receives the old leader id instead, which differs from its new member id.
         var answer =
                 join.maySkipAssignment()
                         ? group.currentGeneration(heir, leads, leads)
@@ -223,7 +225,8 @@ final class JoinRules {
                 && topicsOf(old, protocol).equals(topicsOf(heir, protocol));
     }
 
-    /// Metadata may differ after a restart and mean the same: an assignor's notes on what it owned.
+    /// Extracts the topics, because the rest of the metadata, such as the owned partitions in an
+    /// assignor's user data, may change in a restart without affecting the subscription.
     private Optional<Set<String>> topicsOf(Member member, String protocol) {
         return group.protocolType().equals(Optional.of(Subscriptions.CONSUMER))
                 ? Subscriptions.of(member.metadata(protocol))
@@ -234,8 +237,8 @@ final class JoinRules {
         group.answer(join.caller(), Joined.refused(error, join.memberId()));
     }
 
-    /// A client that joins with the id it was just given says so as its reason, which tells nobody
-    /// anything.
+    /// Omits a client's reason that only says that it rejoins with the member id that it has just
+    /// received.
     private static Cause cause(Member member, Kind kind, String what, String reason) {
         return member.cause(
                 kind,

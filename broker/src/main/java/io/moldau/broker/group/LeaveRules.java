@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/// How members go: by their own wish, by an operator's, or because nothing was heard of them.
+/// Removes members from a classic group, on a LeaveGroup request from the member or an admin
+/// client, or after a timeout.
 final class LeaveRules {
-    /// What Kafka's consumers say who were not asked for records for `max.poll.interval.ms`.
+    /// Part of the reason that Kafka's consumer sends when it leaves because it exceeded
+    /// `max.poll.interval.ms`.
     private static final String POLL_TIMEOUT = "poll timeout";
 
     private final GroupState group;
@@ -39,7 +41,7 @@ final class LeaveRules {
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
         if (leaver.memberId().isEmpty()) {
-            // An operator names a static member by its instance alone.
+            // An admin client identifies a static member by its instance id alone.
             var member = roster.ofInstance(leaver.instanceId());
             return member == null ? Errors.UNKNOWN_MEMBER_ID : takeOut(member, leaver, causes);
         }
@@ -67,7 +69,7 @@ final class LeaveRules {
         return leaver.reason().isEmpty() ? "left" : "left: " + leaver.reason();
     }
 
-    /// Everything that is due at `nowMs`.
+    /// Processes all timeouts that have elapsed at `nowMs`.
     void expire(long nowMs) {
         expirePending(nowMs);
         expireSessions(nowMs);
@@ -113,14 +115,14 @@ final class LeaveRules {
                 causes.add(
                         member.cause(
                                 Kind.SILENT,
-                                "was not heard of for %s ms".formatted(member.sessionTimeoutMs())));
+                                "timed out: no heartbeat for %s ms".formatted(member.sessionTimeoutMs())));
             }
         }
         carryOn(causes, nowMs);
     }
 
-    /// Whoever was told of the generation and never asked for its assignment holds up those who
-    /// did, since its share is read by nobody.
+    /// Removes members that joined the generation but sent no SyncGroup request in time, because
+    /// their partitions would not be consumed.
     private void expireSyncs(long nowMs) {
         if (group.syncDeadlineMs() > nowMs) {
             group.wakeBy(group.syncDeadlineMs());
@@ -131,7 +133,7 @@ final class LeaveRules {
         for (var member : roster.listed()) {
             if (member.owesSync()) {
                 group.remove(member, Errors.UNKNOWN_MEMBER_ID);
-                causes.add(member.cause(Kind.OTHER, "never asked for its assignment"));
+                causes.add(member.cause(Kind.OTHER, "did not send SyncGroup within the rebalance timeout"));
             }
         }
         carryOn(causes, nowMs);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One member as the group knows it. Changed by [Roster] and the rules around it only.
+/// A member of a classic group. Only [Roster] and the group's request processing modify it.
 final class Member {
     private static final int NONE = Integer.MIN_VALUE;
 
@@ -22,13 +22,14 @@ final class Member {
     private List<Protocol> protocols;
     private ByteString assignment = ByteString.EMPTY;
 
-    /// Has not been in a generation yet, so it does not know that it should heartbeat.
+    /// True until the member's first generation is formed. Before that it sends no heartbeats.
     private boolean newcomer = true;
 
-    /// It was told of this generation and has not asked for its assignment.
+    /// True if the member has joined the current generation and has not sent SyncGroup yet.
     private boolean owesSync;
 
-    /// The generation that it was in when its group moved over, while it may be there still.
+    /// The member's epoch when the group was downgraded. It remains a valid generation until the
+    /// next one is formed.
     private int formerGeneration = NONE;
 
     private long deadlineMs;
@@ -45,7 +46,7 @@ final class Member {
         this.protocols = join.protocols();
     }
 
-    /// A member of the generation that was saved last.
+    /// Restores a member of the last saved generation.
     Member(GroupImage.Member saved, String protocolName) {
         this.id = saved.memberId();
         this.instanceId = Optional.ofNullable(saved.instanceId());
@@ -58,13 +59,13 @@ final class Member {
         this.newcomer = false;
     }
 
-    /// Takes the place of `old`, which was this static member before it restarted.
+    /// Takes over the assignment of `old`, the entry of this static member before its restart.
     void inherit(Member old) {
         assignment = old.assignment;
         newcomer = old.newcomer;
     }
 
-    /// What a member says anew with every join.
+    /// Updates the fields that every JoinGroup request contains.
     void renew(GroupEvent.Join join) {
         clientId = join.clientId();
         clientHost = join.clientHost();
@@ -85,7 +86,7 @@ final class Member {
                 assignment);
     }
 
-    /// Starts its session anew.
+    /// Restarts the session timeout.
     void seen(long nowMs) {
         deadlineMs =
                 nowMs
@@ -94,7 +95,8 @@ final class Member {
                                 : Math.max(1, sessionTimeoutMs));
     }
 
-    /// A call of it is waiting here, so it cannot be expected to heartbeat.
+    /// Returns true if the member is blocked on a deferred request and cannot be expected to
+    /// heartbeat. A new member has its own timeout instead.
     boolean waitsHere() {
         return !newcomer && (parkedJoin != null || parkedSync != null);
     }
@@ -115,7 +117,7 @@ final class Member {
         return before;
     }
 
-    /// Empty for a protocol that the member does not offer.
+    /// Returns empty bytes if the member does not support the protocol.
     ByteString metadata(String protocolName) {
         for (var protocol : protocols) {
             if (protocol.name().equals(protocolName)) {
@@ -125,7 +127,7 @@ final class Member {
         return ByteString.EMPTY;
     }
 
-    /// Who it is, for people.
+    /// Identifies the member in log messages and rebalance reasons.
     String described() {
         var who = new StringBuilder(id).append(" (client ").append(clientId).append(' ');
         who.append(clientHost);
@@ -133,7 +135,7 @@ final class Member {
         return who.append(')').toString();
     }
 
-    /// Names it as the cause of a rebalance.
+    /// Creates a rebalance reason that names this member.
     Cause cause(Kind kind, String what) {
         return new Cause(kind, id, clientId, described() + " " + what);
     }
@@ -151,7 +153,8 @@ final class Member {
         formerGeneration = NONE;
     }
 
-    /// Whether it may mean `present` by that generation.
+    /// Returns true if a request of this member may carry `generation` while the group's generation
+    /// is `present`.
     boolean isIn(int generation, int present) {
         return generation == present || (generation >= 0 && generation == formerGeneration);
     }

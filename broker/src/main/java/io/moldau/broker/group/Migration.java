@@ -19,13 +19,14 @@ import org.apache.kafka.common.message.ConsumerProtocolAssignment;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.pcollections.HashTreePMap;
 
-/// The same members in a group of the other protocol, each with what it reads.
+/// Converts between classic groups and consumer groups, preserving the members and their
+/// partitions.
 ///
-/// Source: KIP-848, "Online Upgrade" and "Downgrade".
+/// See KIP-848, "Online Upgrade" and "Downgrade".
 final class Migration {
     private Migration() {}
 
-    /// Whether members of KIP-848 may join a classic group that has members.
+    /// Returns true if consumer protocol members may join a classic group that is not empty.
     static boolean mayUpgrade(ClassicGroup group, ConsumerGroupSettings settings) {
         return settings.migration().allowsUpgrade()
                 && group.protocolType().equals(Optional.of(Subscriptions.CONSUMER))
@@ -63,10 +64,11 @@ final class Migration {
                 .map(_ -> "its assignor keeps user data in the assignments, which would be lost");
     }
 
-    /// A classic group as one of KIP-848.
+    /// Converts a classic group to a consumer group.
     ///
-    /// While a generation is formed it is not certain who reads what. Whoever may be reading a
-    /// partition has it: members are to join again, and say then what they have.
+    /// During a rebalance the owner of a partition is not certain. Each partition is therefore
+    /// assigned to a member that may be consuming it. The members then rejoin and report the
+    /// partitions that they own.
     ///
     /// @param group has no [#upgradeObstacle]
     static ConsumerGroupImage upgraded(ClassicGroup group, Topics topics, long nowMs) {
@@ -113,8 +115,9 @@ final class Migration {
         return chosen.isEmpty() ? member.protocols().getFirst().metadata() : chosen;
     }
 
-    /// In a generation that stands members read what they were assigned, and may not have let go
-    /// yet of what they had when they joined. In one that is formed it is the other way round.
+    /// Determines the owner of each partition. In a stable group the assignments take precedence
+    /// over the partitions that members owned when they joined, which they may not have revoked
+    /// yet. During a rebalance the owned partitions take precedence.
     private static Map<Member, Set<PartitionId>> owners(
             ClassicGroup group,
             Map<Member, ConsumerProtocolSubscription> subscriptions,
@@ -140,7 +143,7 @@ final class Migration {
         return partitions;
     }
 
-    /// What a member said that it reads, when it joined.
+    /// Returns the owned partitions that a member reported in its JoinGroup request.
     static Set<PartitionId> owned(ConsumerProtocolSubscription subscription, Topics topics) {
         var partitions = new HashSet<PartitionId>();
         for (var topic : subscription.ownedPartitions()) {
@@ -157,9 +160,10 @@ final class Migration {
         }
     }
 
-    /// A group of KIP-848 as a classic one. None of its members leads: nobody was told to.
+    /// Converts a consumer group to a classic group. The result has no leader, because no member
+    /// has received a leader's join response.
     ///
-    /// @param group has members of the classic protocol only
+    /// @param group has only classic protocol members
     static GroupImage downgraded(ConsumerGroupView group, Topics topics, long nowMs) {
         var protocol = commonProtocol(group);
         return new GroupImage(

@@ -21,7 +21,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What is asked about the offsets of one table's groups. Called by tasks of the table.
+/// Commits, deletes and expires the offsets of one coordinator shard's groups. Must be called on
+/// its serial executor.
 final class OffsetCalls {
     private static final Logger LOGGER = LoggerFactory.getLogger(OffsetCalls.class);
 
@@ -44,7 +45,7 @@ final class OffsetCalls {
         this.store = store;
     }
 
-    /// Commits in a member's name.
+    /// Validates and submits an offset commit.
     ///
     /// @param supportsMemberEpochs see [GroupCoordinator#commit]
     CompletableFuture<Outcome> commit(
@@ -104,9 +105,9 @@ final class OffsetCalls {
                 slot.coordinatorEpoch());
     }
 
-    /// Forgets offsets by an operator's wish. Topics that the members read are refused.
+    /// Processes OffsetDelete. Topics that the group subscribes to are rejected.
     ///
-    /// @return the error by topic, or the one that holds for the whole call under `""`
+    /// @return the errors by topic, or a top-level error under the key `""`
     CompletableFuture<Map<String, Errors>> delete(String groupId, List<TopicPartitions> topics) {
         var slot = slots.get(groupId);
         var error = table.exists(slot) ? slot.group.admitOffsetDelete() : Errors.GROUP_ID_NOT_FOUND;
@@ -135,15 +136,15 @@ final class OffsetCalls {
                                 : errors);
     }
 
-    /// Forgets what has expired, and the group with it when nothing is left.
+    /// Deletes expired offsets, and deletes an empty group that has no offsets left.
     void expire(String groupId, long wallMs) {
         if (!seats.isHere(groupId)) {
             return;
         }
         var slot = slots.get(groupId);
         if (!slot.storeIsLevel()) {
-            // A commit that is under way may renew what looks expired. And before members go from
-            // the store, what they committed does not.
+            // A commit in flight may renew an offset that appears expired. Also, offsets must not
+            // be deleted while the store still contains the members that committed them.
             return;
         }
         // A deletion would drop pending offsets too. They are read first: a transaction that
@@ -182,7 +183,8 @@ final class OffsetCalls {
         slots.settle(slot);
     }
 
-    /// A commit that is not even sent.
+    /// Rejects a commit without submitting it. An error that fences the member requires an
+    /// ownership check first.
     private CompletableFuture<Outcome> refused(GroupSlot slot, Errors error) {
         return GroupAnswer.sendsAway(error) || error == Errors.GROUP_ID_NOT_FOUND
                 ? slots.whenHeld(slot, refusal(error))

@@ -10,14 +10,17 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 
-/// Which committed offsets nobody can want any more (KIP-211, KIP-496).
+/// Determines which committed offsets have expired (KIP-211, KIP-496).
 ///
-/// - A group without members: counted from the later of when it became empty and the commit.
-/// - Offsets of clients that assign partitions to themselves: counted from the commit.
-/// - A stable group of consumers: topics that none of them reads, counted from the commit.
-/// - A group in a rebalance, or one whose subscription is not understood: none (KAFKA-13636).
+/// - Empty group: the retention period starts at the commit or when the group became empty,
+///   whichever is later.
+/// - Clients that assign partitions manually: it starts at the commit.
+/// - Stable group of consumers: only offsets of topics that no member subscribes to expire, and the
+///   period starts at the commit.
+/// - Group in a rebalance, or with unknown subscriptions: no offsets expire (KAFKA-13636).
 final class OffsetExpiry {
-    /// So long before the end it is told; of a short retention it is a part.
+    /// An expiry is reported this long in advance, or a quarter of the retention period if that is
+    /// shorter.
     private static final long SOON_MS_MAX = TimeUnit.DAYS.toMillis(1);
 
     private static final int SOON_PART = 4;
@@ -42,7 +45,7 @@ final class OffsetExpiry {
                 .toList();
     }
 
-    /// What expires next, if that is soon.
+    /// Summarizes the offsets that expire within the warning period; empty if there are none.
     static Optional<Expiry> soon(
             Group group,
             Map<TopicPartition, OffsetAndMetadata> committed,

@@ -1,18 +1,18 @@
 package io.moldau.broker.group;
 
-/// Where a group stands in its life. Each phase holds what is true in it and nothing else.
+/// The phase of a classic group. Each phase holds only the fields that are valid in it.
 ///
-/// ```
-/// Empty ──join──▶ Gathering ──delay over──▶ Completing ──leader's sync saved──▶ Stable
-///   ▲                                          ▲   │                              │
-///   │ nobody left                     all back │   ▼ somebody joins or goes       │
-///   └─────────────────────────────────────── Preparing ◀─────────────────────────┘
-/// ```
+/// - [Empty] to [Gathering]: the first member joins.
+/// - [Gathering] to [Completing]: the delay elapses.
+/// - [Completing] to [Stable]: the leader's assignment is saved.
+/// - [Completing] or [Stable] to [Preparing]: a member joins, changes or leaves.
+/// - [Preparing] to [Completing]: all members have rejoined, or the rebalance timeout elapses.
+/// - [Gathering] or [Preparing] to [Empty]: no member is left.
 sealed interface Phase {
-    /// As Kafka's tools show it.
+    /// Returns Kafka's name for the state.
     String shownAs();
 
-    /// No members; the group lives on for its committed offsets.
+    /// The group has no members. It is retained for its committed offsets.
     record Empty() implements Phase {
         @Override
         public String shownAs() {
@@ -20,11 +20,11 @@ sealed interface Phase {
         }
     }
 
-    /// The first members of an empty group wait for more, so that a deployment of ten does not
-    /// rebalance ten times (KIP-134).
+    /// The first rebalance of an empty group waits for further members, so that starting ten
+    /// consumers does not cause ten rebalances (KIP-134).
     ///
-    /// @param remainingMs what newcomers may still prolong it by
-    /// @param newcomers somebody joined since the delay began
+    /// @param remainingMs how much longer new members may extend the delay
+    /// @param newcomers whether a member has joined since the delay was started or last extended
     record Gathering(long sinceMs, long deadlineMs, long remainingMs, boolean newcomers)
             implements Phase {
         @Override
@@ -46,7 +46,7 @@ sealed interface Phase {
         }
     }
 
-    /// Members are called back; whoever has not rejoined by the deadline is out.
+    /// The members must rejoin. Dynamic members that have not rejoined by the deadline are removed.
     record Preparing(long sinceMs, long deadlineMs) implements Phase {
         @Override
         public String shownAs() {
@@ -54,9 +54,10 @@ sealed interface Phase {
         }
     }
 
-    /// The generation stands; its leader works out the assignment.
+    /// The generation is formed and its leader computes the assignment.
     ///
-    /// @param saveId the save that makes it durable, or [#NOT_SAVING] until the leader has sent it
+    /// @param saveId the save that makes the assignment durable, or [#NOT_SAVING] until the leader
+    ///     has sent it
     record Completing(long saveId) implements Phase {
         static final long NOT_SAVING = -1;
 
@@ -70,7 +71,7 @@ sealed interface Phase {
         }
     }
 
-    /// Everybody can have their assignment.
+    /// The assignment is durable and available to all members.
     record Stable() implements Phase {
         @Override
         public String shownAs() {
@@ -78,7 +79,8 @@ sealed interface Phase {
         }
     }
 
-    /// Deleted; whoever still holds it must look the group up again.
+    /// The group was deleted, unloaded or upgraded. A caller that still references it must look it
+    /// up again.
     record Dead() implements Phase {
         @Override
         public String shownAs() {

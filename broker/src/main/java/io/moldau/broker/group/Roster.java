@@ -12,16 +12,17 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Who belongs to a group: its members in the order in which they came, who of them leads, and the
-/// ids that were given out and not used yet.
+/// The members of a classic group in join order, its leader, and the member ids that were issued
+/// and not yet used.
 final class Roster {
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final Map<String, String> idsByInstance = new HashMap<>();
 
-    /// Member ids that a client was told to join with, and until when they are kept.
+    /// The member ids that were issued with `MEMBER_ID_REQUIRED`, and their deadlines.
     private final Map<String, Long> pending = new LinkedHashMap<>();
 
-    /// How many members offer a protocol: those that all offer are the candidates.
+    /// The number of members that support each protocol. Only a protocol that all members support
+    /// can be selected.
     private final Map<String, Integer> supporters = new HashMap<>();
 
     private int rejoined;
@@ -48,7 +49,8 @@ final class Roster {
         }
     }
 
-    /// Somebody who has rejoined leads rather than somebody who may be gone.
+    /// Chooses the next leader. A member that has rejoined is preferred, because the others may
+    /// have failed.
     private @Nullable String successor() {
         @Nullable String first = null;
         for (var member : members.values()) {
@@ -60,8 +62,7 @@ final class Roster {
         return first;
     }
 
-    /// Puts `heir` in the place of the member with the same instance id: if the old one led, so
-    /// does it.
+    /// Replaces a static member with `heir`, which becomes the leader if the old member was.
     void replace(Member old, Member heir) {
         boolean led = old.id().equals(leaderId);
         remove(old);
@@ -84,7 +85,7 @@ final class Roster {
                 .forEach(name -> supporters.merge(name, step, (a, b) -> a + b == 0 ? null : a + b));
     }
 
-    /// @return the call that waited before, if any
+    /// @return the member's previous deferred join, if any
     @Nullable Caller parkJoin(Member member, Caller caller) {
         var before = member.replaceParkedJoin(caller);
         if (before == null) {
@@ -98,14 +99,15 @@ final class Roster {
         if (caller != null) {
             rejoined--;
             Invariant.check(
-                    rejoined >= 0, "%s members more answered than have rejoined", -rejoined);
+                    rejoined >= 0, "sent %s more join responses than members have rejoined", -rejoined);
         }
         return caller;
     }
 
-    /// Sees to it that the leader is there to do the assignment.
+    /// Ensures that the leader is a member that has rejoined, so that it can compute the
+    /// assignment.
     ///
-    /// @return false if nobody has rejoined
+    /// @return false if no member has rejoined
     boolean electRejoinedLeader() {
         var leader = leaderId == null ? null : members.get(leaderId);
         if (leader == null || !leader.hasRejoined()) {
@@ -117,7 +119,7 @@ final class Roster {
         return rejoined > 0;
     }
 
-    /// True if a member with these protocols could take part beside the present ones.
+    /// Returns true if all current members support at least one of these protocols.
     boolean fits(List<Protocol> protocols) {
         if (members.isEmpty()) {
             return !protocols.isEmpty();
@@ -125,8 +127,8 @@ final class Roster {
         return protocols.stream().anyMatch(p -> supporters.getOrDefault(p.name(), 0) == size());
     }
 
-    /// The protocol that most members would rather have, of those that all of them offer; between
-    /// equals the leader's order decides.
+    /// Selects the protocol that most members prefer among those that all members support. The
+    /// leader's order of preference breaks ties.
     String selectProtocol() {
         var votes = new LinkedHashMap<String, Integer>();
         if (leaderId != null) {
@@ -151,7 +153,7 @@ final class Roster {
         return winner;
     }
 
-    /// Checks that a call comes from who it says.
+    /// Validates the member id and the instance id of a request.
     Errors check(String memberId, Optional<String> instanceId) {
         if (instanceId.isPresent()) {
             var known = idsByInstance.get(instanceId.get());
@@ -193,7 +195,7 @@ final class Roster {
         return members.values();
     }
 
-    /// A copy, for walks that remove.
+    /// Returns a copy, so that members can be removed during iteration.
     List<Member> listed() {
         return new ArrayList<>(members.values());
     }
@@ -214,7 +216,7 @@ final class Roster {
         return member.id().equals(leaderId);
     }
 
-    /// Gives the lead to a member; an id that is nobody's changes nothing.
+    /// Sets the leader. An unknown member id is ignored.
     void appoint(@Nullable String id) {
         if (id != null && members.containsKey(id)) {
             leaderId = id;

@@ -7,19 +7,19 @@ import java.util.Set;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
-/// What consumers say they read. Members may send any bytes here: those that are no subscription
-/// say nothing.
+/// Parses the subscriptions of consumers that use the classic protocol. Members may send arbitrary
+/// bytes; a malformed subscription is treated as unknown.
 final class Subscriptions {
-    /// The protocol type of Kafka's consumers; others (Connect's `connect`) have bytes of their
-    /// own.
+    /// The protocol type of Kafka consumers. Other types, such as Kafka Connect's `connect`, have
+    /// their own metadata format.
     static final String CONSUMER = "consumer";
 
     private static final int VERSION_BYTES = 2;
 
     private Subscriptions() {}
 
-    /// The topics that the members read together; empty if they are no consumers or one of them
-    /// cannot be understood.
+    /// Returns the union of the members' subscriptions, or empty if the members are not consumers
+    /// or a subscription is malformed.
     static Optional<Set<String>> ofAll(
             Optional<String> protocolType, Optional<String> protocolName, Roster roster) {
         if (protocolName.isEmpty() || !protocolType.equals(Optional.of(CONSUMER))) {
@@ -36,12 +36,12 @@ final class Subscriptions {
         return Optional.of(all);
     }
 
-    /// The topics of one member's metadata.
+    /// Returns the topics in one member's metadata.
     static Optional<Set<String>> of(ByteString metadata) {
         return read(metadata).map(subscription -> Set.copyOf(subscription.topics()));
     }
 
-    /// All that one member's metadata says.
+    /// Parses one member's metadata; empty if it is malformed.
     static Optional<ConsumerProtocolSubscription> read(ByteString metadata) {
         if (metadata.size() < VERSION_BYTES) {
             return Optional.empty();

@@ -7,13 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 
-/// Answers that wait until the store knows what they tell: a new coordinator would give the same.
+/// Responses that are held until the member changes that they report are saved, so that they remain
+/// valid after a coordinator failover.
 final class UntoldAnswers {
     private List<Untold<?>> all = new ArrayList<>();
 
-    /// @param about members whose coming, change or going is told
+    /// @param about the members whose addition, change or removal must be saved first
     private record Untold<T>(Collection<String> about, T answer, CompletableFuture<T> told) {
-        void tell() {
+        void complete() {
             told.complete(answer);
         }
     }
@@ -24,23 +25,23 @@ final class UntoldAnswers {
         return untold.told();
     }
 
-    /// Gives those that tell of nobody who is not saved.
+    /// Completes the responses whose members are all saved.
     void tell(Predicate<String> isSaved) {
         var saved = all.stream().filter(one -> one.about().stream().allMatch(isSaved)).toList();
         all.removeAll(saved);
-        saved.forEach(Untold::tell);
+        saved.forEach(Untold::complete);
     }
 
-    /// Nobody knows whether it is saved: members are to ask again.
+    /// Fails all responses with a retriable error, because the outcome of the save is unknown.
     void failUnknown() {
-        fail(new CoordinatorNotAvailableException("What was to be told could not be saved."));
+        fail(new CoordinatorNotAvailableException("The group's state could not be saved."));
     }
 
     void fail(RuntimeException why) {
         take().all.forEach(one -> one.told().completeExceptionally(why));
     }
 
-    /// Hands them to somebody else, who saves what they tell.
+    /// Moves all responses to a new instance, for a caller that saves the changes in another way.
     UntoldAnswers take() {
         var taken = new UntoldAnswers();
         taken.all = all;

@@ -22,14 +22,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the partitions that this node leads end what the metadata has decided, and tells the
-/// metadata where that is done. Whoever comes to lead a partition goes on where its former leader
-/// stopped: the metadata names what is left to do. Any thread.
+/// Writes the markers of committed and aborted transactions to the partitions that this node leads,
+/// and reports the written markers to the metadata quorum. The metadata lists the missing markers,
+/// so a new leader continues where the previous one stopped. Thread-safe.
 final class Markers {
     private static final Logger LOGGER = LoggerFactory.getLogger(Markers.class);
     private static final int TOLD_MAX = 1_000;
 
-    /// So that many transactions share a command, where nobody waits for it.
+    /// The delay before reporting markers that no producer waits for, so that one command covers
+    /// many transactions.
     private static final long TOLD_TOGETHER_MS = 50;
 
     /// While markers keep being written, the command is postponed up to this many times: each entry
@@ -44,21 +45,21 @@ final class Markers {
     private final MetadataStore metadata;
     private final Strand strand;
 
-    /// Those that are being written, or of which the metadata has yet to hear.
+    /// The markers that are being written, or are written and not yet reported.
     private final Set<Marker> underWay = ConcurrentHashMap.newKeySet();
 
     private final Queue<Marker> written = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean telling = new AtomicBoolean();
     private final AtomicBoolean toBeTold = new AtomicBoolean();
 
-    /// @param strand for what is to be done at its time
+    /// @param strand runs the timers
     Markers(Partitions partitions, MetadataStore metadata, Strand strand) {
         this.partitions = partitions;
         this.metadata = metadata;
         this.strand = strand;
     }
 
-    /// Begins with whatever is left to do here and not under way.
+    /// Starts to write the missing markers of this node's partitions that are not in flight yet.
     void look(ClusterImage image) {
         for (var decided : image.transactions().decided()) {
             for (var partition : decided.unmarked()) {
@@ -85,7 +86,7 @@ final class Markers {
                     .addKeyValue("marker", marker)
                     .addKeyValue("error", error)
                     .addKeyValue("reason", message)
-                    .log("marker not written, to be tried again");
+                    .log("writing transaction marker failed; will retry");
             underWay.remove(marker);
         } else {
             written.add(marker);
@@ -97,7 +98,7 @@ final class Markers {
         }
     }
 
-    /// Somebody may wait by now for what nobody waited for.
+    /// Reports immediately if a producer has started to wait for a marker that is already written.
     private void tellWhoWaits(TransactionsImage transactions) {
         for (var marker : written) {
             if (isAwaited(marker.producer(), transactions)) {
@@ -130,8 +131,9 @@ final class Markers {
                 });
     }
 
-    /// A producer that ended its transaction and has an epoch for the next one does not wait for
-    /// the markers. One that stays in its epoch does, and so does who takes its name.
+    /// Returns true if a producer waits for these markers. A producer that got a new epoch when it
+    /// ended the transaction does not wait. One that keeps its epoch does, and so does a new
+    /// producer with the same transactional id.
     private static boolean isAwaited(ProducerEpoch producer, TransactionsImage transactions) {
         var now = transactions.ofProducer(producer.producerId());
         return now == null
@@ -154,7 +156,8 @@ final class Markers {
         var _ =
                 metadata.submit(new NoteMarkers(told))
                         .whenComplete((_, _) -> {
-                            // What was not heard of is looked at again.
+                            // If the command failed, the markers are still missing in the metadata
+                            // and are written again.
                             told.forEach(underWay::remove);
                             telling.set(false);
                             tellWhoWaits(metadata.image().transactions());

@@ -29,19 +29,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings what transactional producers ask for before the metadata quorum, which decides it.
+/// Submits the requests of transactional producers to the metadata quorum, which validates and
+/// applies them.
 ///
 /// Any node accepts any request. Each transactional id also has one responsible node, which aborts
-/// its transaction after the time-out and expires the id. Any thread.
+/// its transaction after the timeout and expires the id. Thread-safe.
 public final class TransactionCoordinator implements ImageListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(TransactionCoordinator.class);
 
-    /// Markers take milliseconds, unless a partition has no leader.
+    /// The maximum wait for markers. Writing them takes milliseconds unless a partition has no
+    /// leader.
     private static final long MARKERS_MS_MAX = 1_000;
 
     private static final long AGAIN_MS = 500;
 
-    /// The longest pause between two checks for timed-out transactions, whatever the setting says.
+    /// The maximum interval between two checks for timed-out transactions, regardless of the
+    /// setting.
     private static final long TIMEOUT_CHECK_MS_MAX = 1_000;
 
     private static final long RECONCILE_INTERVAL_MS = 1_000;
@@ -56,7 +59,7 @@ public final class TransactionCoordinator implements ImageListener {
 
     private record Waiting(String transactionalId, CompletableFuture<Boolean> marked) {}
 
-    /// @param shard for what is to be done at its time; not closed by this
+    /// @param shard runs the timers; this class does not close it
     public TransactionCoordinator(
             MetadataStore metadata,
             Partitions partitions,
@@ -71,7 +74,8 @@ public final class TransactionCoordinator implements ImageListener {
         this.clock = clock;
     }
 
-    /// Begins to look after what nobody asks for.
+    /// Starts the periodic tasks: marker retries, log reconciliation, transaction timeouts and the
+    /// expiry of transactional ids.
     public void start() {
         strand.repeat(() -> AGAIN_MS, () -> markers.look(metadata.image()));
         strand.repeat(
@@ -82,9 +86,9 @@ public final class TransactionCoordinator implements ImageListener {
         strand.repeat(() -> limits.get().idleEveryMs(), this::forgetIdle);
     }
 
-    /// To be told of every image, after [Partitions] was.
+    /// Must be called for every image, after [Partitions] has processed it.
     @Override
-    @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
+    @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
     public void published(ClusterImage before, ClusterImage after) {
         var transactions = after.transactions();
         if (transactions != before.transactions()
@@ -96,7 +100,7 @@ public final class TransactionCoordinator implements ImageListener {
         }
     }
 
-    /// Whether all nodes of the cluster know of transactions.
+    /// Returns true if the cluster's feature level supports transactions.
     public boolean isServed() {
         return metadata.image().featureLevel() >= ClusterImage.TRANSACTIONS_LEVEL;
     }
@@ -109,9 +113,10 @@ public final class TransactionCoordinator implements ImageListener {
         return timeoutMs > 0 && timeoutMs <= limits.get().timeoutMsMax();
     }
 
-    /// Gives the id to a producer, when whatever its predecessor wrote is readable or gone.
+    /// Processes InitProducerId. Completes once the markers of the previous producer's transaction
+    /// are written, so that its records are committed or aborted.
     ///
-    /// @param known who the producer is already; null for a new one
+    /// @param known the producer's current id and epoch; null for a new producer
     public CompletableFuture<Outcome> begin(
             String transactionalId, int timeoutMs, @Nullable ProducerEpoch known) {
         return submit(new BeginProducer(transactionalId, timeoutMs, known, clock.wallMs()))
@@ -122,24 +127,25 @@ public final class TransactionCoordinator implements ImageListener {
                                         .thenApply(marked -> marked ? outcome : busy()));
     }
 
-    /// Never before all nodes know these commands: one that does not would stop at them.
+    /// Rejects the command until all nodes support transactions, because an older node would halt
+    /// on it.
     private CompletableFuture<Outcome> submit(MetadataCommand command) {
         return isServed()
                 ? metadata.submit(command)
                 : CompletableFuture.completedFuture(
                         new Outcome.Refused(
                                 Errors.UNSUPPORTED_VERSION,
-                                "Transactions are served once the cluster's upgrade is finalized."));
+                                "Transactions are not supported until the cluster's upgrade is finalized."));
     }
 
     private static Outcome busy() {
         return new Outcome.Refused(
                 Errors.CONCURRENT_TRANSACTIONS,
-                "The last transaction has no marker yet in some partition.");
+                "The markers of the previous transaction have not been written to all partitions yet.");
     }
 
-    /// Makes partitions and groups part of the producer's transaction, which begins if none is
-    /// open.
+    /// Adds partitions and groups to the producer's transaction, and begins a transaction if none
+    /// is open.
     public CompletableFuture<Outcome> join(
             String transactionalId,
             ProducerEpoch producer,
@@ -156,17 +162,17 @@ public final class TransactionCoordinator implements ImageListener {
                                         clock.wallMs())));
     }
 
-    /// A producer that stays in its epoch can begin its next transaction only when the last one has
-    /// all its markers.
+    /// A producer that keeps its epoch can begin its next transaction only after all markers of the
+    /// previous one are written.
     public CompletableFuture<Boolean> whenMayBegin(String transactionalId, ProducerEpoch producer) {
         return metadata.image().transactions().decided(producer) == null
                 ? CompletableFuture.completedFuture(true)
                 : whenMarked(transactionalId);
     }
 
-    /// Whether the partitions belong to the producer's open transaction, as far as this node's
-    /// [Partitions] know: these are told a moment after the image can be read, and refuse what they
-    /// do not know of.
+    /// Returns true if the partitions belong to the producer's open transaction in the image that
+    /// [Partitions] has processed. That image can lag behind the store's, and a partition rejects
+    /// the batches of a transaction that it does not know yet.
     public boolean includes(ProducerEpoch producer, List<PartitionId> wanted) {
         return partitions.image().transactions().includes(producer, wanted);
     }
@@ -178,26 +184,26 @@ public final class TransactionCoordinator implements ImageListener {
         return owner != null && !owner.transactionalId().equals(transactionalId);
     }
 
-    /// Completes once this node knows all that was acknowledged to anyone.
+    /// Completes once this node has applied all commands that were acknowledged before the call.
     public CompletableFuture<?> barrier() {
         return metadata.barrier();
     }
 
-    /// @param nextEpoch whether the producer goes on in its next epoch (KIP-890)
+    /// @param nextEpoch whether the producer epoch is bumped (KIP-890)
     public CompletableFuture<Outcome> end(
             String transactionalId, ProducerEpoch producer, boolean isCommit, boolean nextEpoch) {
         return submit(
                 new EndTransaction(transactionalId, producer, isCommit, nextEpoch, clock.wallMs()));
     }
 
-    /// Completes with false if a partition is without its marker for long.
+    /// Completes with true once all markers are written, or with false after [#MARKERS_MS_MAX].
     private CompletableFuture<Boolean> whenMarked(String transactionalId) {
         if (metadata.image().transactions().isMarked(transactionalId)) {
             return CompletableFuture.completedFuture(true);
         }
         var waiter = new Waiting(transactionalId, new CompletableFuture<>());
         waiting.add(waiter);
-        if (metadata.image().transactions().isMarked(transactionalId)) { // Just now.
+        if (metadata.image().transactions().isMarked(transactionalId)) { // It may have changed.
             waiter.marked().complete(true);
         }
         strand.schedule(MARKERS_MS_MAX, () -> waiter.marked().complete(false));
@@ -212,9 +218,9 @@ public final class TransactionCoordinator implements ImageListener {
                 .toList();
     }
 
-    /// The leader of the id's partition of `__transaction_state` is responsible. Producers can go
-    /// on without that leader, so the live broker with the lowest id is responsible if it is
-    /// missing.
+    /// The leader of the id's partition of `__transaction_state` is responsible. Producers can
+    /// continue without that leader, so the live broker with the lowest id is responsible if the
+    /// partition has none.
     private boolean isMine(TransactionImage transaction, ClusterImage image) {
         int responsible =
                 CoordinatorSeat.ofTransactions(transaction.transactionalId(), image)
@@ -240,7 +246,7 @@ public final class TransactionCoordinator implements ImageListener {
                         .addKeyValue("transactionalId", transaction.transactionalId())
                         .addKeyValue("producer", transaction.producer())
                         .addKeyValue("timeoutMs", transaction.timeoutMs())
-                        .log("transaction has timed out and is aborted");
+                        .log("aborting transaction that has timed out");
                 var _ = end(transaction.transactionalId(), transaction.producer(), false, true);
             }
         }

@@ -10,26 +10,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Where batches of transactions wait until the partitions that they are for are part of the
-/// transaction. Those of one producer pass in the order in which they came; the first of a
-/// transaction waits for the metadata, and all others only look.
+/// Delays transactional batches until their partitions are part of the transaction. The requests of
+/// one producer proceed in arrival order. The first request for a partition waits for the metadata
+/// quorum; later ones only check the local image.
 public final class TransactionGate {
     private final TransactionCoordinator transactions;
 
-    /// What was last let wait, by producer id.
+    /// The most recent waiting request, by producer id.
     private final Map<Long, CompletableFuture<?>> last = new ConcurrentHashMap<>();
 
-    /// An answer that is on its way, once its request has passed.
+    /// Wraps the pending response of a verified request, so that the next request waits only for
+    /// the verification.
     private record Passed<T>(CompletableFuture<T> answer) {}
 
     public TransactionGate(TransactionCoordinator transactions) {
         this.transactions = transactions;
     }
 
-    /// Calls `pass` when the producer may write, or with the reason why it may not.
+    /// Calls `pass` with `NONE` once the producer may write, or with the error if it may not.
     ///
-    /// @param joins whether partitions become part of the transaction by this; else they must be,
-    ///   or are refused one by one where they are led
+    /// @param joins whether the partitions are added to the transaction implicitly; otherwise the
+    ///     leader rejects each partition that has not been added
     public <T> CompletableFuture<T> enter(
             String transactionalId,
             ProducerEpoch producer,
@@ -86,7 +87,7 @@ public final class TransactionGate {
                 .thenApply(TransactionGate::errorOf);
     }
 
-    /// As producers know it.
+    /// Converts the outcome to an error that producers expect in a Produce response.
     private static Errors errorOf(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Accepted _ -> Errors.NONE;

@@ -2,16 +2,16 @@ package io.moldau.broker.txn;
 
 import java.util.function.ToLongFunction;
 
-/// How long transactions and their producers may last.
+/// The timeout and expiration settings of transactions.
 ///
-/// @param timeoutMsMax the longest time-out that a producer may ask for
-/// @param idleMsMax how long a transactional id is remembered that nobody uses
-/// @param overdueEveryMs how often transactions are looked for that have lasted too long
-/// @param idleEveryMs how often ids are looked for that nobody uses
+/// @param timeoutMsMax the maximum transaction timeout that a producer may request
+/// @param idleMsMax how long an unused transactional id is retained
+/// @param overdueEveryMs the interval between checks for timed-out transactions
+/// @param idleEveryMs the interval between checks for expired transactional ids
 public record TransactionLimits(
         long timeoutMsMax, long idleMsMax, long overdueEveryMs, long idleEveryMs) {
 
-    /// @param setting the number that a broker's setting has
+    /// @param setting returns the value of a broker setting by its name
     public static TransactionLimits read(ToLongFunction<String> setting) {
         return new TransactionLimits(
                 setting.applyAsLong("transaction.max.timeout.ms"),

@@ -1,10 +1,9 @@
-/// Transactions, as producers and their brokers see them.
+/// The broker's part of transactions.
 ///
-/// What becomes of a transaction is decided by the metadata quorum, on the way of all its commands:
-/// see `TransactionDecisions` in `metadata`, and docs/decisions. What lives here is the rest:
-/// asking for it, waiting for it, ending transactions whose producers are gone, and having the
-/// partitions that this node leads write their markers. What it may touch: the metadata, the
-/// partitions, a clock. Who calls it: the handlers in `broker.api`.
+/// The metadata quorum determines the outcome of a transaction when it applies the transaction's
+/// commands; see `TransactionDecisions` in `metadata`, and docs/decisions. This package submits
+/// those commands and waits for them, aborts transactions that have timed out, and writes the
+/// transaction markers to the partitions that this node leads.
 @NullMarked
 package io.moldau.broker.txn;
 

@@ -13,7 +13,8 @@ import java.util.List;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.junit.jupiter.api.Test;
 
-/// The runtime with a protocol that knows nothing of groups: leases, which end at their time.
+/// Tests the runtime with a state machine that is unrelated to groups: leases that expire at a
+/// deadline.
 final class SlotsTest {
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -74,7 +75,7 @@ final class SlotsTest {
 
         @Override
         public void onTime(Lease lease) {
-            events.add("woken at " + clock.wallMs());
+            events.add("timer fired at " + clock.wallMs());
             lease.endsAtMs = NEVER;
             slots.settle(lease);
         }
@@ -100,7 +101,7 @@ final class SlotsTest {
         pass(400);
 
         // then
-        assertThat(events).containsExactly("woken at 100");
+        assertThat(events).containsExactly("timer fired at 100");
         assertThat(slots.all()).isEmpty();
     }
 
@@ -123,14 +124,14 @@ final class SlotsTest {
     void withholdsAnAnswerWhoseSeatHasMoved() {
         // given
         var lease = slots.get("a");
-        var whileHere = slots.whenHeld(lease, "go away");
+        var whileHere = slots.whenHeld(lease, "fenced");
 
         // when
         store.fence(1);
 
         // then
-        assertThat(whileHere).isCompletedWithValue("go away");
-        assertThatThrownBy(slots.whenHeld(lease, "go away")::join)
+        assertThat(whileHere).isCompletedWithValue("fenced");
+        assertThatThrownBy(slots.whenHeld(lease, "fenced")::join)
                 .hasCauseInstanceOf(NotCoordinatorException.class);
     }
 
@@ -146,7 +147,7 @@ final class SlotsTest {
         pass(1_000);
 
         // then
-        assertThat(events).containsExactly("again");
+        assertThat(events).containsExactly("retry");
         assertThat(slots.holds(lease)).isTrue();
     }
 
@@ -174,10 +175,10 @@ final class SlotsTest {
         slots.settle(lease);
     }
 
-    /// What a save says is no business of the runtime.
+    /// The runtime does not inspect the command, so any command serves as a save.
     private void save(Lease lease) {
         var command = new DeleteGroup(lease.id(), lease.coordinatorEpoch());
-        var _ = commands.save(lease, command, () -> events.add("again"));
+        var _ = commands.save(lease, command, () -> events.add("retry"));
     }
 
     private void pass(long ms) {

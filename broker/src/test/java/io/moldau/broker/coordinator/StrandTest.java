@@ -69,7 +69,7 @@ class StrandTest {
         var strand = new Strand(shard);
         var done = new ArrayList<String>();
         strand.execute(() -> {
-            throw new UnsatisfiedLinkError("planted");
+            throw new UnsatisfiedLinkError("injected");
         });
 
         // when
@@ -79,11 +79,11 @@ class StrandTest {
         assertThat(done).containsExactly("next");
     }
 
-    /// Or the simulation would not hear of a coordinator's timer that fails.
+    /// Otherwise the simulation would not detect an exception in a coordinator's timer.
     @Test
     void letsWhoDrivesItsShardHaveWhatATaskThrows() {
         // given
-        var planted = new IllegalStateException("planted");
+        var planted = new IllegalStateException("injected");
         new Strand(shard)
                 .executeLater(() -> {
                     throw planted;
@@ -96,7 +96,7 @@ class StrandTest {
         assertThat(thrown).isSameAs(planted);
     }
 
-    /// The list and the sum have no lock of their own: two tasks at once would lose some.
+    /// The sum has no lock, so concurrent tasks would lose increments.
     @Test
     void neverRunsTwoTasksAtOnce() {
         try (var shards = Shards.start(1, "test", Clock.system());

@@ -17,19 +17,20 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What clients may rely on, whatever they and time do.
+/// Checks the guarantees of the classic protocol under random client actions, timeouts and store
+/// failures.
 class ClassicGroupPropertyTest {
     private static final int CLIENTS = 6;
 
     sealed interface Step {
-        /// The client does what its last answer asks for: join, sync or heartbeat.
+        /// The client sends the request that its last response calls for: join, sync or heartbeat.
         record Acts(int client) implements Step {}
 
         record Leaves(int client) implements Step {}
 
         record Restarts(int client) implements Step {}
 
-        /// It reads another topic from its next join on.
+        /// The client changes its subscription, starting with its next join.
         record Subscribes(int client, int topic) implements Step {}
 
         record Passes(int ms) implements Step {}
@@ -71,8 +72,9 @@ class ClassicGroupPropertyTest {
                 .ofMaxSize(200);
     }
 
-    /// One leader per generation, one protocol, and an assignment only for who was in it; and
-    /// whatever happened, clients that go on asking are in a stable group in the end.
+    /// Each generation has one leader and one protocol, and members receive only their own
+    /// assignments. After any sequence of steps, clients that keep retrying end up in a stable
+    /// group.
     @Property(tries = 150)
     void membersAgreeAndNobodyIsStuck(@ForAll("steps") List<Step> steps, @ForAll boolean delayed) {
         var settings = GroupSettings.defaults();
@@ -92,7 +94,7 @@ class ClassicGroupPropertyTest {
         assertThat(world.waitingFor(3 * GroupRig.REBALANCE_MS)).isEmpty();
     }
 
-    /// A client of the rig that follows the protocol.
+    /// A test client that follows the protocol.
     private static final class Participant {
         GroupRig.Client client;
         boolean synced;
@@ -145,8 +147,8 @@ class ClassicGroupPropertyTest {
             }
         }
 
-        /// Generations start again from what was saved, so an unsaved one may be given twice: what
-        /// was agreed on in it is forgotten with it. Calls that waited break off.
+        /// The generation restarts from the saved one, so an unsaved generation may be reused and
+        /// its recorded leader and protocol are discarded. Pending requests fail.
         private void restartCoordinator() {
             rig.restart();
             int saved = rig.group.generation();
@@ -169,7 +171,7 @@ class ClassicGroupPropertyTest {
             if (client.join == null) {
                 join(participant);
             } else if (client.join.waits() || (client.sync != null && client.sync.waits())) {
-                return; // A client has one of these calls under way at a time.
+                return; // A client has only one join or sync in flight.
             } else if (client.join.error() != Errors.NONE) {
                 afterRefusal(participant, client.join.error());
             } else if (!participant.synced) {
@@ -222,7 +224,7 @@ class ClassicGroupPropertyTest {
         void checkAgreement() {
             if (rig.group.isStable() && rig.held.isEmpty()) {
                 assertThat(participants)
-                        .as("nobody waits to join a stable group")
+                        .as("no join is pending in a stable group")
                         .noneMatch(p -> p.client.join != null && p.client.join.waits());
             }
             for (var participant : participants) {
@@ -246,14 +248,15 @@ class ClassicGroupPropertyTest {
             }
             for (var participant : participants) {
                 if (participant.hasAssignment()) {
-                    // The share was made for this member, or for the static one it came back as.
+                    // The assignment was made for this member, or for the same static member before
+                    // its restart.
                     var share = participant.client.assignment();
-                    assertThat(share).startsWith("share of " + participant.client.name + "-");
+                    assertThat(share).startsWith("assignment of " + participant.client.name + "-");
                 }
             }
         }
 
-        /// Everybody goes on asking, as clients do, while time passes.
+        /// Advances the time while all clients keep sending requests.
         void settle() {
             rig.holdSaves = false;
             rig.completeSaves();
@@ -263,7 +266,7 @@ class ClassicGroupPropertyTest {
             }
         }
 
-        /// Calls that still wait after that time.
+        /// Returns the requests that are still pending after that time.
         List<GroupRig.Ticket> waitingFor(long ms) {
             rig.advance(ms);
             return tickets.stream().filter(GroupRig.Ticket::waits).filter(this::isCurrent).toList();

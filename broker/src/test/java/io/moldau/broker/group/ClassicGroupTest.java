@@ -238,7 +238,7 @@ class ClassicGroupTest {
         void carriesEachMembersMetadataForIt() {
             // given
             var a = rig.client("a").offering("range", "sticky");
-            a.protocols.put("sticky", GroupRig.subscription("t", "only sticky says this"));
+            a.protocols.put("sticky", GroupRig.subscription("t", "only in sticky metadata"));
             var b = rig.client("b").offering("sticky");
 
             // when
@@ -555,7 +555,7 @@ class ClassicGroupTest {
 
             // then
             assertThat(waitedForTheSave).isTrue();
-            assertThat(a.assignment()).isEqualTo("share of a-1");
+            assertThat(a.assignment()).isEqualTo("assignment of a-1");
             assertThat(rig.group.stateName()).isEqualTo("Stable");
         }
 
@@ -574,7 +574,7 @@ class ClassicGroupTest {
 
             // then
             assertThat(waited).isTrue();
-            assertThat(b.assignment()).isEqualTo("share of " + b.memberId);
+            assertThat(b.assignment()).isEqualTo("assignment of " + b.memberId);
         }
 
         @Test
@@ -590,7 +590,7 @@ class ClassicGroupTest {
             b.syncs();
 
             // then
-            assertThat(b.assignment()).isEqualTo("share of " + b.memberId);
+            assertThat(b.assignment()).isEqualTo("assignment of " + b.memberId);
         }
 
         @Test
@@ -805,7 +805,7 @@ class ClassicGroupTest {
             // then
             assertThat(rig.rebalances.getLast().causes())
                     .extracting(Cause::text)
-                    .containsExactly("a-1 (client a /127.0.0.1) was not heard of for 10000 ms");
+                    .containsExactly("a-1 (client a /127.0.0.1) timed out: no heartbeat for 10000 ms");
         }
 
         @Test
@@ -883,8 +883,8 @@ class ClassicGroupTest {
 
     @Nested
     class Leaving {
-        /// Found by the simulation, seed 270: it was counted off twice, and from then on nobody was
-        /// believed to be back.
+        /// Found by the simulation, seed 270: the rejoined count was decremented twice, so later
+        /// join phases never saw all members as rejoined.
         @Test
         void whoseJoinWaitsHoldsUpNobodyByLeaving() {
             // given
@@ -1159,7 +1159,7 @@ class ClassicGroupTest {
             assertThat(a.heartbeats()).isEqualTo(Errors.NONE);
             assertThat(b.commits()).isEqualTo(Errors.NONE);
             b.syncs();
-            assertThat(b.assignment()).isEqualTo("share of " + b.memberId);
+            assertThat(b.assignment()).isEqualTo("assignment of " + b.memberId);
             assertThat(rig.group.leaderId()).contains(a.memberId);
         }
 

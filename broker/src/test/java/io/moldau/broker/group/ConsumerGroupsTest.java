@@ -26,8 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Groups of KIP-848 on two nodes over the decisions of one quorum: node 1 coordinates, and node 2
-/// when node 1 is gone.
+/// Consumer groups on two nodes that share one metadata store. Node 1 is the coordinator until it
+/// is fenced, then node 2.
 class ConsumerGroupsTest {
     private final Shards shards = Shards.start(2, "test-consumers", Clock.system());
     private final MemoryGroupStore store = new MemoryGroupStore();
@@ -133,12 +133,12 @@ class ConsumerGroupsTest {
         assertThat(alive.memberEpoch()).isEqualTo(epoch);
     }
 
-    /// Clients take a group that is not there for the end, and stop.
+    /// Clients treat `GROUP_ID_NOT_FOUND` as fatal.
     @Test
     void aCoordinatorThatHasNotHeardOfItsSuccessorMissesNoGroup() {
         // given
         store.hold();
-        var reported = report(first, "anne", 3); // She joined at the successor.
+        var reported = report(first, "anne", 3); // It joined at the new coordinator.
 
         // when
         store.fence(1);
@@ -148,13 +148,14 @@ class ConsumerGroupsTest {
         assertThatThrownBy(() -> done(reported)).hasCauseInstanceOf(NotCoordinatorException.class);
     }
 
-    /// Found by the simulation, seed 91138364: the successor had given them to another member.
+    /// Found by the simulation, seed 91138364: the new coordinator had assigned the partitions to
+    /// another member.
     @Test
     void aCoordinatorThatHasNotHeardOfItsSuccessorGivesNobodyTheirPartitionsBack() {
         // given
         done(report(first, "anne", Heartbeat.JOINING));
         store.hold();
-        var again = report(first, "anne", Heartbeat.JOINING); // The successor has put her out.
+        var again = report(first, "anne", Heartbeat.JOINING); // The new coordinator removed it.
 
         // when
         store.fence(1);
@@ -209,8 +210,8 @@ class ConsumerGroupsTest {
         assertThat(done(first.describe("orders"))).isEmpty();
     }
 
-    /// Found by the simulation: a deletion was given up and sent again, and took a group that had
-    /// members by then, with all that it had committed.
+    /// Found by the simulation: a deletion with an unknown outcome was retried, and deleted a group
+    /// that had members by then, together with its offsets.
     @Test
     void nobodyJoinsAGroupWhoseDeletionIsUnderWay() {
         // given

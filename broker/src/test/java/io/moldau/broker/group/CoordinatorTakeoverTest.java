@@ -19,8 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Two nodes over the decisions of one quorum: node 1 leads every partition of
-/// `__consumer_offsets`, and node 2 when node 1 is gone.
+/// Two nodes that share one metadata store. Node 1 leads every partition of `__consumer_offsets`
+/// until it is fenced, then node 2.
 class CoordinatorTakeoverTest {
     private static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
 
@@ -86,7 +86,7 @@ class CoordinatorTakeoverTest {
         // then
         assertThat(alive.error()).isEqualTo(Errors.NONE);
         assertThat(synced.error()).isEqualTo(Errors.NONE);
-        assertThat(synced.assignment().toStringUtf8()).isEqualTo("all of it");
+        assertThat(synced.assignment().toStringUtf8()).isEqualTo("all partitions");
         assertThat(done(second.describe("orders")).orElseThrow().state()).isEqualTo("Stable");
     }
 
@@ -136,7 +136,8 @@ class CoordinatorTakeoverTest {
         assertThat(done(second.list())).extracting(GroupView::groupId).containsExactly("orders");
     }
 
-    /// It was under way when the leader changed: the member commits it again, to the new one.
+    /// The commit is in flight during the leader change. The member must retry it at the new
+    /// coordinator.
     @Test
     void aDeposedCoordinatorsCommitIsRefusedThoughItWasAdmitted() {
         // given
@@ -171,8 +172,9 @@ class CoordinatorTakeoverTest {
         assertThat(store.image().group("orders")).isNull();
     }
 
-    /// Found by the simulation, seed 6071883: a node that was cut off when another took over did
-    /// not know who had joined there, and sent away whoever came back to it.
+    /// Found by the simulation, seed 6071883: a node that was partitioned during the failover did
+    /// not know the members that had joined at the new coordinator, and fenced them when they
+    /// reached it.
     @Test
     void aCoordinatorThatHasNotHeardOfItsSuccessorSendsNobodyAway() {
         // given
@@ -191,8 +193,8 @@ class CoordinatorTakeoverTest {
         assertThat(((Outcome.Refused) done(commit)).error()).isEqualTo(Errors.NOT_COORDINATOR);
     }
 
-    /// Classic bug 14, redpanda#17260: the new coordinator answered without it, and consumers that
-    /// should have noticed a truncated log did not.
+    /// Classic bug 14, redpanda#17260: the new coordinator returned offsets without their leader
+    /// epoch, so consumers did not detect log truncation.
     @Test
     void committedOffsetsKeepTheirLeaderEpoch() {
         // given
@@ -208,7 +210,8 @@ class CoordinatorTakeoverTest {
         assertThat(store.offsets().get("orders", "t", 0).leaderEpoch()).isEqualTo(7);
     }
 
-    /// Classic bug 15, KAFKA-13636, at a coordinator that knows the group from its last life only.
+    /// Classic bug 15, KAFKA-13636, at a coordinator whose knowledge of the group predates a
+    /// failover.
     @Test
     void offsetsDoNotExpireWhileTheGroupRebalancesElsewhere() {
         // given

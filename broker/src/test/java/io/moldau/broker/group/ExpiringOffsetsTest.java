@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Offsets are kept for a week, and what goes within a day is told.
+/// Offsets are retained for a week, and those that expire within a day are reported.
 class ExpiringOffsetsTest {
     private static final long SIX_DAYS_MS = TimeUnit.DAYS.toMillis(6);
     private static final long MINUTE_MS = 60_000;

@@ -24,15 +24,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 
-/// What a member of a group that reads topic `t` asks a coordinator.
+/// Sends the requests of a classic group member that subscribes to topic `t` to a coordinator.
 ///
-/// @param topicId of `t`
+/// @param topicId the id of `t`
 record GroupCalls(GroupCoordinator groups, Clock clock, Uuid topicId) {
     static <T> T done(CompletableFuture<T> future) {
         return future.orTimeout(10, TimeUnit.SECONDS).join();
     }
 
-    /// A member of its own, in a generation that is settled.
+    /// Joins and syncs as the only member, which makes the group stable.
     Joined settled(String group) {
         var joined = done(join(group, 10_000));
         done(sync(group, joined));
@@ -73,7 +73,7 @@ record GroupCalls(GroupCoordinator groups, Clock clock, Uuid topicId) {
                                 joined.generation(),
                                 Optional.empty(),
                                 Optional.empty(),
-                                Map.of(joined.memberId(), ByteString.copyFromUtf8("all of it"))));
+                                Map.of(joined.memberId(), ByteString.copyFromUtf8("all partitions"))));
     }
 
     CompletableFuture<Alive> heartbeat(String group, Joined joined) {

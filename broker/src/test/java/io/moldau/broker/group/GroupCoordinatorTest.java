@@ -76,7 +76,7 @@ class GroupCoordinatorTest {
         return new GroupCoordinator(1, shards, store, settings, clock);
     }
 
-    /// The node stops and starts again with what is in the store.
+    /// Restarts the coordinator from the state in the store.
     private void restart() {
         groups.close();
         groups = coordinator();
@@ -99,7 +99,7 @@ class GroupCoordinatorTest {
 
         // then
         assertThat(answeredBefore).isFalse();
-        assertThat(done(synced).assignment().toStringUtf8()).isEqualTo("all of it");
+        assertThat(done(synced).assignment().toStringUtf8()).isEqualTo("all partitions");
         assertThat(store.image().group("orders").members()).hasSize(1);
     }
 
@@ -160,7 +160,7 @@ class GroupCoordinatorTest {
                 .hasCauseInstanceOf(CoordinatorNotAvailableException.class);
     }
 
-    /// What the store still says of a group is not to be believed while a save is under way.
+    /// The group's state in the store is stale while a save is in flight.
     @Test
     void aGroupStaysWhatItIsUntilTheStoreKnows() {
         // given
@@ -177,8 +177,8 @@ class GroupCoordinatorTest {
         assertThat(described.state()).isEqualTo("Empty");
     }
 
-    /// Found by the simulation, seed 3001496: the coordinator began again from what the store had
-    /// said before the save that it had given up, and its generation went back.
+    /// Found by the simulation, seed 3001496: after a save with an unknown outcome the coordinator
+    /// reloaded the older state from the store, and the generation decreased.
     @Test
     void aGroupStaysWhatItIsWhenASaveIsGivenUpThatMayStillBeDecided() {
         // given
@@ -197,8 +197,8 @@ class GroupCoordinatorTest {
         assertThat(described.state()).isEqualTo("Empty");
     }
 
-    /// Found by the simulation, seed 30015231: the coordinator went back to the members that the
-    /// store still had, and they committed in a group that was deleted a moment later.
+    /// Found by the simulation, seed 30015231: the coordinator reloaded the members that were still
+    /// in the store, and they committed offsets to a group that was deleted a moment later.
     @Test
     void nobodyIsAMemberOfAGroupWhoseDeletionIsGivenUpAndMayStillBeDecided() {
         // given
@@ -281,11 +281,11 @@ class GroupCoordinatorTest {
     @Test
     void aGenerationOfAGroupThatDoesNotExistIsRefused() {
         // when
-        var outcome = done(commit("nobody", 42, "member", 3));
+        var outcome = done(commit("unknown", 42, "member", 3));
 
         // then
         assertThat(error(outcome)).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
-        assertThat(store.offsets().all("nobody")).isEmpty();
+        assertThat(store.offsets().all("unknown")).isEmpty();
     }
 
     @Test
@@ -316,7 +316,7 @@ class GroupCoordinatorTest {
         assertThat(done(groups.describe("orders")).orElseThrow().state()).isEqualTo("Empty");
     }
 
-    // ---- operators ----
+    // ---- administration ----
 
     @Test
     void listsEveryGroupThatHasMembersStateOrOffsets() {
@@ -343,10 +343,10 @@ class GroupCoordinatorTest {
     @Test
     void doesNotRememberWhoOnlyAsked() {
         // given
-        done(heartbeat("nobody", Joined.refused(Errors.NONE, "x")));
+        done(heartbeat("unknown", Joined.refused(Errors.NONE, "x")));
 
         // when
-        var described = done(groups.describe("nobody"));
+        var described = done(groups.describe("unknown"));
 
         // then
         assertThat(described).isEmpty();
@@ -517,8 +517,8 @@ class GroupCoordinatorTest {
         assertThat(store.offsets().get("orders", "t", 0).offset()).isEqualTo(42);
     }
 
-    /// Classic bug 15, KAFKA-13636: a rebalance, during which nobody seems to read anything, took
-    /// the offsets.
+    /// Classic bug 15, KAFKA-13636: offsets expired during a rebalance, when the group appeared to
+    /// have no subscriptions.
     @Test
     void offsetsDoNotExpireWhileTheGroupRebalances() {
         // given
@@ -554,7 +554,7 @@ class GroupCoordinatorTest {
         assertThat(store.offsets().get("simple", "t", 0).offset()).isEqualTo(43);
     }
 
-    /// Looks for expired offsets as if `aheadMs` had passed, and waits until that is done.
+    /// Runs the offset expiry as if `aheadMs` had elapsed, and waits for it to complete.
     private void expire(long aheadMs) {
         wallAheadMs.set(aheadMs);
         groups.expireOffsets();
@@ -563,7 +563,7 @@ class GroupCoordinatorTest {
         }
     }
 
-    // ---- calls ----
+    // ---- requests ----
 
     private void awaitState(String group, String state) {
         await().until(() -> done(groups.describe(group)).orElseThrow().state().equals(state));

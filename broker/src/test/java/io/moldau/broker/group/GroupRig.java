@@ -18,8 +18,8 @@ import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 
-/// A group in virtual time, with clients that act like Kafka's and a store that saves at once
-/// unless told to hold.
+/// A classic group in virtual time, with clients that behave like Kafka's. Saves complete
+/// immediately unless [#holdSaves] is set.
 final class GroupRig {
     static final int SESSION_MS = 10_000;
     static final int REBALANCE_MS = 60_000;
@@ -38,12 +38,12 @@ final class GroupRig {
         this.group = ClassicGroup.empty("orders", settings, nowMs);
     }
 
-    /// A group that forms its first generation with the first member.
+    /// Creates a group without an initial rebalance delay.
     static GroupRig undelayed() {
         return new GroupRig(GroupSettings.defaults().withInitialRebalanceDelayMs(0));
     }
 
-    /// A consumer of topic `t` that offers `range`.
+    /// Creates a consumer that subscribes to topic `t` and supports `range`.
     Client client(String name) {
         return new Client(name);
     }
@@ -54,7 +54,7 @@ final class GroupRig {
         return client;
     }
 
-    /// Lets time pass, with every wake-up that the group asked for.
+    /// Advances the time and fires every timer that becomes due.
     void advance(long ms) {
         long untilMs = nowMs + ms;
         while (group.wakeAtMs() <= untilMs) {
@@ -64,7 +64,7 @@ final class GroupRig {
         nowMs = untilMs;
     }
 
-    /// The coordinator starts again from what was saved last.
+    /// Restarts the coordinator from the last saved state.
     void restart() {
         group = ClassicGroup.restored(saved.getLast(), settings, nowMs);
         held.clear();
@@ -111,13 +111,13 @@ final class GroupRig {
         return ByteString.copyFrom(bytes);
     }
 
-    /// One call and, once it is there, its answer.
+    /// Records the response to one request.
     static final class Ticket implements Caller {
         private GroupAnswer answer;
 
         void answered(GroupAnswer given) {
             if (answer != null) {
-                throw new AssertionError("answered twice: " + answer + ", then " + given);
+                throw new AssertionError("responded twice: " + answer + ", then " + given);
             }
             answer = given;
         }
@@ -128,7 +128,7 @@ final class GroupRig {
 
         <A extends GroupAnswer> A as(Class<A> type) {
             if (answer == null) {
-                throw new AssertionError("not answered yet");
+                throw new AssertionError("no response yet");
             }
             return type.cast(answer);
         }
@@ -180,7 +180,7 @@ final class GroupRig {
             return this;
         }
 
-        /// One JoinGroup, and the second one if the first only gave an id.
+        /// Sends JoinGroup, and sends it again after `MEMBER_ID_REQUIRED`.
         Client joins() {
             sendJoin();
             if (!join.waits() && join.error() == Errors.MEMBER_ID_REQUIRED) {
@@ -219,7 +219,7 @@ final class GroupRig {
             }
         }
 
-        /// A process that starts again has forgotten its member id.
+        /// Joins without a member id, as a restarted process does.
         Client restarts() {
             memberId = "";
             return joins();
@@ -237,7 +237,8 @@ final class GroupRig {
             return joined().leaderId().equals(memberId);
         }
 
-        /// Gives everybody in the leader's list one assignment, made from the member's id.
+        /// Sends SyncGroup with an assignment for each member in the join response, derived from
+        /// the member id.
         Client syncs() {
             takeId();
             var assignments = new HashMap<String, ByteString>();
@@ -277,7 +278,7 @@ final class GroupRig {
         }
 
         ByteString share(String member) {
-            return ByteString.copyFromUtf8("share of " + member);
+            return ByteString.copyFromUtf8("assignment of " + member);
         }
 
         String assignment() {
@@ -307,12 +308,12 @@ final class GroupRig {
         }
     }
 
-    /// Brings the group to a stable generation of these members.
+    /// Makes the group stable with these members.
     void stable(Client... clients) {
         for (var client : clients) {
             client.joins();
         }
-        // Those who were there before must come back for the newcomers.
+        // Existing members must rejoin when new members join.
         for (int round = 0; round < clients.length && !group.isStable(); round++) {
             for (var client : clients) {
                 if (!client.join.waits() && group.stateName().equals("PreparingRebalance")) {

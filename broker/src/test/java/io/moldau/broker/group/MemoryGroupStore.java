@@ -28,7 +28,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
-/// The quorum's decisions without its log: applies a command at once, or when it is told to.
+/// A metadata store without a Raft log. It applies commands immediately, or holds them until they
+/// are released.
 public final class MemoryGroupStore implements MetadataStore {
     private static final int COORDINATOR_PARTITIONS = 5;
 
@@ -40,7 +41,7 @@ public final class MemoryGroupStore implements MetadataStore {
     private boolean holding;
     private boolean hasLeader = true;
 
-    /// A cluster of node 1, which listens on `PLAINTEXT` at `broker:9092`.
+    /// Creates a cluster with node 1, which listens on `PLAINTEXT` at `broker:9092`.
     public MemoryGroupStore() {
         apply(
                 RegisterNode.lone(
@@ -60,7 +61,8 @@ public final class MemoryGroupStore implements MetadataStore {
         return id;
     }
 
-    /// Topic `__consumer_offsets`, whose partitions all have these replicas; the first one leads.
+    /// Creates `__consumer_offsets` with these replicas for every partition. The first replica is
+    /// the leader.
     public MemoryGroupStore withOffsetsTopic(Integer... replicas) {
         apply(
                 new CreateTopic(
@@ -74,7 +76,7 @@ public final class MemoryGroupStore implements MetadataStore {
         return this;
     }
 
-    /// Another node, alive, at `broker<id>:9092`.
+    /// Registers and unfences a node at `broker<id>:9092`.
     public MemoryGroupStore withNode(int id) {
         return withNode(id, null);
     }
@@ -101,18 +103,19 @@ public final class MemoryGroupStore implements MetadataStore {
         return this;
     }
 
-    /// The node is gone: others lead what it led.
+    /// Fences the node, which moves the leadership of its partitions to other nodes.
     public void fence(int id) {
         apply(new FenceNode(id, image().node(id).nodeEpoch()));
     }
 
-    /// The fenced node `id` is back and has caught up; `other`, which leads in its place, is gone.
+    /// Returns the fenced node `id` to the ISR and fences the current leader `other`, so that `id`
+    /// leads again.
     public void lead(int id, int other) {
         inSync(id, other);
         fence(other);
     }
 
-    /// The fenced node `id` is back and has caught up with `other`, which leads in its place.
+    /// Unfences node `id` and adds it to the ISRs of `__consumer_offsets`, whose leader is `other`.
     public void inSync(int id, int other) {
         apply(new UnfenceNode(id, image().node(id).nodeEpoch()));
         var topic = image().topic(Topic.GROUP_METADATA_TOPIC_NAME);
@@ -176,12 +179,12 @@ public final class MemoryGroupStore implements MetadataStore {
         return done;
     }
 
-    /// From now on commands wait.
+    /// Holds commands and barriers until [#release()].
     public synchronized void hold() {
         holding = true;
     }
 
-    /// Applies what waited, and from now on at once.
+    /// Applies the held commands, and applies further commands immediately.
     public synchronized void release() {
         holding = false;
         while (!held.isEmpty()) {
@@ -189,13 +192,14 @@ public final class MemoryGroupStore implements MetadataStore {
         }
     }
 
-    /// Tells whoever waits that nobody knows what will come of it. It is applied later.
+    /// Fails the futures of the in-flight commands with an unknown outcome. The commands are still
+    /// applied later.
     public synchronized void giveUp() {
         underWay.forEach(
-                waiting -> waiting.completeExceptionally(new IllegalStateException("not decided")));
+                waiting -> waiting.completeExceptionally(new IllegalStateException("outcome unknown")));
     }
 
-    /// Likewise, and it is never applied.
+    /// Like [#giveUp()], but the commands are never applied.
     public synchronized void lose() {
         giveUp();
         held.clear();

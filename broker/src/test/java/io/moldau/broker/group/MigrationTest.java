@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Groups that have members of both protocols, while they move from one to the other.
+/// Online migration between the protocols, during which a group has members of both.
 class MigrationTest {
     private final Shards shards = Shards.start(2, "test-migration", Clock.system());
     private final MemoryGroupStore store = new MemoryGroupStore();
@@ -119,7 +119,7 @@ class MigrationTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// A member of the classic protocol.
+    /// A member that uses the classic protocol.
     private final class Veteran {
         final Optional<String> instance;
         String id = "";
@@ -167,7 +167,7 @@ class MigrationTest {
             return this;
         }
 
-        /// @param all what it gives to itself if it leads alone
+        /// @param all the partitions that it assigns to itself if it is the leader and only member
         Synced syncs(Integer... all) {
             var assignment = new ConsumerProtocolAssignment();
             assignment
@@ -223,14 +223,15 @@ class MigrationTest {
         return new Veteran(null);
     }
 
-    /// One that reads all of the topic, in a group of its own.
+    /// Creates a stable classic group with one member that owns all partitions.
     private Veteran settled() {
         var veteran = veteran().joins();
         veteran.syncs(0, 1, 2, 3);
         return veteran;
     }
 
-    /// The veteran has half of the topic, and a member of the new protocol the other half.
+    /// Adds a consumer protocol member and reconciles until each of the two members owns half of
+    /// the partitions.
     private int mixWith(Veteran veteran) {
         int epoch = reports("anne", 0).memberEpoch();
         veteran.joins();
@@ -247,7 +248,7 @@ class MigrationTest {
 
         assertThat(joined.error()).isEqualTo(Errors.NONE);
         assertThat(joined.memberEpoch()).isGreaterThan(veteran.generation);
-        assertThat(read(joined)).isEmpty(); // The veteran reads everything still.
+        assertThat(read(joined)).isEmpty(); // The classic member still owns all partitions.
         assertThat(type()).isEqualTo("consumer");
         assertThat(store.image().group("orders")).isNull();
         assertThat(store.image().consumerGroup("orders").members())
@@ -274,7 +275,7 @@ class MigrationTest {
         int epoch = reports("anne", 0).memberEpoch();
 
         // when
-        veteran.joins(); // It has stopped reading for that.
+        veteran.joins(); // It has revoked all partitions before the join.
         var ofVeteran = veteran.reads(veteran.syncs());
         var ofAnne = read(reports("anne", epoch));
 
@@ -319,19 +320,20 @@ class MigrationTest {
         assertThat(epoch).isGreaterThan(veteran.generation);
         assertThat(veteran.beats()).isEqualTo(Errors.NONE);
         assertThat(done(groups.describeConsumers("orders")).orElseThrow().state())
-                .isEqualTo("Reconciling"); // Anne has not reported yet.
+                .isEqualTo("Reconciling"); // "anne" has not sent a heartbeat yet.
         reports("anne", epoch - 1, 2, 3);
         assertThat(done(groups.describeConsumers("orders")).orElseThrow().state())
                 .isEqualTo("Stable");
     }
 
-    /// Found by the simulation: it was let in again, and read on what somebody else had by then.
+    /// Found by the simulation: the member was accepted again and kept consuming partitions that
+    /// another member owned by then.
     @Test
     void aVeteranThatWasPutOutAndReadsOnIsToStopFirst() {
         // given
         var veteran = settled();
         mixWith(veteran);
-        veteran.leaves(); // An operator has it leave, and it does not know.
+        veteran.leaves(); // Removed by an admin client, unknown to the member.
 
         // when
         var joined = veteran.joins(0, 1).joined;
@@ -359,7 +361,7 @@ class MigrationTest {
         assertThat(veteran.reads(veteran.syncs(0, 1, 2, 3))).hasSize(4);
     }
 
-    /// Kafka sends such members away, who read the same records again then.
+    /// Kafka fences such members, which then consume the same records again.
     @Test
     void whoWasABitBehindWhenTheGroupMovedBackMayFinish() {
         // given
@@ -487,12 +489,12 @@ class MigrationTest {
 
         assertThat(moves)
                 .containsExactly(
-                        "the group takes the new protocol: its first member that speaks it is there",
-                        "members agree among themselves again: none speaks the new protocol");
+                        "upgraded to a consumer group: the first consumer protocol member joined",
+                        "downgraded to a classic group: the last consumer protocol member left");
     }
 
-    /// Found by the simulation: the group took the other protocol before the store knew that nobody
-    /// was in it, was let go of, and came back with those who had left.
+    /// Found by the simulation: the group changed its type before its empty state was saved, was
+    /// unloaded, and was reloaded with the members that had left.
     @Test
     void nobodyComesBackWithAGroupThatTakesTheOtherProtocol() {
         // given

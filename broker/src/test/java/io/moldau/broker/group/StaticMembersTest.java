@@ -37,7 +37,7 @@ class StaticMembersTest {
         // then
         assertThat(b.memberId).isNotEqualTo(idBefore);
         assertThat(b.generation()).isEqualTo(generation);
-        assertThat(b.assignment()).isEqualTo("share of " + idBefore);
+        assertThat(b.assignment()).isEqualTo("assignment of " + idBefore);
         assertThat(a.heartbeats()).isEqualTo(Errors.NONE);
     }
 
@@ -228,7 +228,7 @@ class StaticMembersTest {
         // given
         var a = rig.staticClient("a");
         a.sessionMs = 600_000;
-        a.joins(); // It never asks for its share.
+        a.joins(); // It never sends SyncGroup.
         var b = rig.client("b");
         b.sessionMs = 600_000;
         b.joins();

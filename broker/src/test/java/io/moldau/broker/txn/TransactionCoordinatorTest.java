@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionCoordinatorTest {
-    /// Or a batch that comes just then is refused for good, and its producer with it.
+    /// Otherwise a batch that arrives at that moment is rejected with an error that is fatal for
+    /// its producer.
     @Test
     void letsNoBatchPassBeforeThePartitionsKnowOfTheTransaction(@TempDir Path folder) {
         // given
@@ -121,7 +122,7 @@ class TransactionCoordinatorTest {
         }
     }
 
-    /// The rig's check interval is far longer than the test.
+    /// The fixture's check interval is far longer than the test.
     @Test
     void abortsATransactionSoonAfterItsTimeoutWhateverTheCheckInterval(@TempDir Path folder) {
         // given

@@ -23,7 +23,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/// Node 1 with its real partitions, the quorum's real decisions, and transactions between them.
+/// A transaction coordinator on node 1, with real partitions and the real metadata state machine.
 public final class TransactionRig implements AutoCloseable {
     public static final int NODE = 1;
     private static final String CLUSTER = "transactions";
@@ -36,14 +36,14 @@ public final class TransactionRig implements AutoCloseable {
     public final Partitions partitions;
     public final TransactionCoordinator transactions;
 
-    /// Runs when an image can be read that the partitions have not been told of.
+    /// Runs when a new image is readable in the store but the partitions have not processed it yet.
     public Runnable beforePartitions = () -> {};
 
     public TransactionRig(Path folder) {
         this(folder, ClusterImage.FEATURE_LEVEL);
     }
 
-    /// @param level of the cluster
+    /// @param level the cluster's feature level
     public TransactionRig(Path folder, int level) {
         logs = new LogStore(List.of(DataDir.of(LogDirectory.open(folder, Clock.system(), 64))));
         partitions =
@@ -62,7 +62,7 @@ public final class TransactionRig implements AutoCloseable {
         store.onPublished(transactions);
     }
 
-    /// Looks after transactions as it would at that time.
+    /// Aborts the transactions that have timed out at `nowMs`.
     public void abortOverdue(long nowMs) {
         transactions.abortOverdue(nowMs);
     }

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What a member is told.
+/// The response to a ConsumerGroupHeartbeat.
 ///
-/// @param message why it was refused; empty if it was not
-/// @param heartbeatIntervalMs when to report again
-/// @param assignment all that it may read; empty when that has not changed
+/// @param message the error message; empty on success
+/// @param heartbeatIntervalMs the delay until the next heartbeat
+/// @param assignment the member's full assignment; empty if it has not changed
 public record Answer(
         Errors error,
         String message,

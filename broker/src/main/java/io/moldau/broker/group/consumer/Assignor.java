@@ -6,15 +6,16 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/// Shares partitions among members. Pure, and the same for the same question.
+/// Assigns partitions to members. Implementations are deterministic and have no side effects.
 interface Assignor {
-    /// @param partitionCounts of every topic that anybody subscribes to
-    /// @return the partitions by member id, for everybody who asked
+    /// @param partitionCounts the partition count of every subscribed topic
+    /// @return the partitions by member id, with an entry for every subscriber
     Map<String, Set<PartitionId>> assign(
             List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts, Racks racks);
 
-    /// @param memberId chosen by nobody's wish, and for ordering only
-    /// @param topics those of them that exist
-    /// @param present what it was to have so far, topics included that it does not want any more
+    /// @param memberId arbitrary; used only as a key and for ordering
+    /// @param topics the subscribed topics that exist
+    /// @param present the current target assignment, which may include topics that the member no
+    ///     longer subscribes to
     record Subscriber(String memberId, Set<Uuid> topics, Set<PartitionId> present) {}
 }

@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/// The ways to share partitions out that a group may have, in the order in which the brokers name
-/// them: `group.consumer.assignors`. The first one holds where no member asks for any.
+/// The server-side assignors that groups may use, in the order of `group.consumer.assignors`. The
+/// first one is the default if no member requests an assignor.
 ///
 /// @param names such as `uniform`
 public record Assignors(List<String> names) {
@@ -39,7 +39,7 @@ public record Assignors(List<String> names) {
         return names.contains(name);
     }
 
-    /// What most members ask for.
+    /// Returns the assignor that most members request.
     String chosenBy(Collection<ConsumerMember> members) {
         var chosen = names.getFirst();
         long most = 0;

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What the members of a group of KIP-848 may do that speak the classic protocol.
+/// Validates and processes the requests of a consumer group's members that use the classic
+/// protocol.
 public final class ClassicMembers {
     private final ConsumerMembers members;
     private final Sessions sessions;
@@ -60,8 +61,9 @@ public final class ClassicMembers {
         return member.epoch == who.generation() ? Errors.NONE : Errors.ILLEGAL_GENERATION;
     }
 
-    /// Decides whether somebody may join under that id: as a static member only who was that one
-    /// last. And who was put out without knowing it, and reads on, is to stop first.
+    /// Validates a JoinGroup request that has a member id. A static member must use the current
+    /// member id of its instance. A member that was removed and still reports owned partitions is
+    /// rejected, so that it stops consuming them first.
     public Errors admit(String memberId, Optional<String> instanceId, Set<PartitionId> owned) {
         var holder = members.ofInstance(instanceId);
         if (holder != null && !holder.id.equals(memberId)) {
@@ -81,13 +83,13 @@ public final class ClassicMembers {
                 .anyMatch(name -> members.all().stream().allMatch(member -> member.offers(name)));
     }
 
-    /// What a member said when it joined.
+    /// Returns the session timeout and protocols from the member's JoinGroup request.
     public Optional<Classic> get(String memberId) {
         var member = members.get(memberId);
         return member == null ? Optional.empty() : member.classic;
     }
 
-    /// Whether nobody speaks the other protocol any more.
+    /// Returns true if the group has members and all of them use the classic protocol.
     public boolean areAmongThemselves() {
         return members.size() > 0 && members.all().stream().allMatch(ConsumerMember::isClassic);
     }

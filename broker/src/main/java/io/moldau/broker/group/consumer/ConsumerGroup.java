@@ -16,15 +16,17 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// One group of KIP-848: members report, and are told what they may read.
+/// A consumer group (KIP-848). Members send heartbeats and receive their assignments in the
+/// responses.
 ///
-/// Whenever members, subscriptions or topics change, the group comes to a new epoch, and it is
-/// worked out who is to have what ([Target]). Each member goes there by itself, with its own
-/// heartbeats: it lets go of what is another's by now, says so, and is given the rest as soon as
-/// those who had it have let go. Nobody waits for all.
+/// A change of members, subscriptions or topics increments the group epoch, and a new [Target] is
+/// computed. Each member reconciles independently through its heartbeats: it revokes the partitions
+/// that it loses, acknowledges that, and receives its new partitions once their previous owners
+/// have revoked them. There is no group-wide synchronization barrier.
 ///
-/// Pure: a report and the time go in, the answer comes out. What has to be saved before the answer
-/// is given, see [#isSaved(String)], is there to be taken by [#beginSave(int)].
+/// This is a pure state machine that takes a heartbeat and the time and returns the response. The
+/// caller obtains the changes from [#beginSave(int)], and must hold the response until
+/// [#isSaved(String)] is true.
 public final class ConsumerGroup {
     /// The epoch of a group before its first member; the first assignment is in the next epoch.
     private static final int INITIAL_EPOCH = 1;
@@ -50,7 +52,8 @@ public final class ConsumerGroup {
         this.stateSinceMs = stateSinceMs;
     }
 
-    /// A group as it was saved last. Its members go on where they were; their sessions begin anew.
+    /// Restores a group from its saved state. Members keep their epochs and partitions, and their
+    /// sessions restart.
     public static ConsumerGroup restored(
             ConsumerGroupImage saved, ConsumerGroupSettings settings, long nowMs) {
         var group = known(saved, settings, nowMs);
@@ -59,13 +62,13 @@ public final class ConsumerGroup {
         return group;
     }
 
-    /// A group that is new, or had the classic protocol until now. Likewise, and nothing of it is
-    /// saved.
+    /// Creates a group that is new or was upgraded from a classic group. Unlike in [#restored],
+    /// none of its state is saved yet.
     public static ConsumerGroup movedOver(
             ConsumerGroupImage former, ConsumerGroupSettings settings, long nowMs) {
         var group = known(former, settings, nowMs);
         if (!group.isEmpty()) {
-            var why = "the group takes the new protocol: its first member that speaks it is there";
+            var why = "upgraded to a consumer group: the first consumer protocol member joined";
             group.outdate(Cause.of(Kind.PROTOCOL, why));
         }
         return group;
@@ -152,7 +155,7 @@ public final class ConsumerGroup {
             if (members.size() >= settings.maxSize()) {
                 return Answer.refused(
                         Errors.GROUP_MAX_SIZE_REACHED,
-                        "The group has %s members, as many as it may.".formatted(members.size()));
+                        "The group has reached its maximum size of %s members.".formatted(members.size()));
             }
             refreshTopics(topics);
             if (members.size() == 0) {
@@ -166,7 +169,8 @@ public final class ConsumerGroup {
             return reconcile(known, beat, nowMs);
         }
         if (!known.id.equals(beat.memberId())) {
-            // One of the classic protocol takes the other's place, and never says that it is away.
+            // The classic protocol has no temporary leave, so a static member is replaced without
+            // one if either member uses that protocol.
             if (!known.isAway() && !known.isClassic() && beat.classic().isEmpty()) {
                 return Answer.refused(
                         Errors.UNRELEASED_INSTANCE_ID,
@@ -192,17 +196,17 @@ public final class ConsumerGroup {
             Heartbeat beat, @Nullable ResolvedRegex resolved, Topics topics, long nowMs) {
         var error = members.refusal(beat.memberId(), beat.instanceId());
         if (error != Errors.NONE) {
-            return Answer.refused(error, "There is no such member; it is to join again.");
+            return Answer.refused(error, "The member is not in the group and must rejoin.");
         }
         var member = members.get(beat.memberId());
         if (member.isClassic()) {
-            return Answer.refused(Errors.UNKNOWN_MEMBER_ID, "The member is to join first.");
+            return Answer.refused(Errors.UNKNOWN_MEMBER_ID, "The member joined with the classic protocol and must rejoin with the consumer protocol.");
         }
-        // Whoever is in the one before has not got the last answer.
+        // The previous epoch is accepted because the member may have missed the last response.
         if (beat.memberEpoch() != member.epoch && beat.memberEpoch() != member.previousEpoch) {
             return Answer.refused(
                     Errors.FENCED_MEMBER_EPOCH,
-                    "The member is in epoch %s, not in %s; it is to join again."
+                    "The member epoch is %s, but the request has epoch %s; the member must rejoin."
                             .formatted(member.epoch, beat.memberEpoch()));
         }
         return refusal(beat).orElseGet(() -> go(member, beat, resolved, topics, nowMs));
@@ -213,7 +217,7 @@ public final class ConsumerGroup {
             return Optional.of(
                     Answer.refused(
                             Errors.UNSUPPORTED_ASSIGNOR,
-                            "There is no assignor '%s'; there are %s."
+                            "Assignor '%s' is not supported; the supported assignors are %s."
                                     .formatted(
                                             beat.assignor().get(),
                                             String.join(" and ", settings.assignors().names()))));
@@ -225,7 +229,7 @@ public final class ConsumerGroup {
             return Optional.of(
                     Answer.refused(
                             Errors.INVALID_REGULAR_EXPRESSION,
-                            "The regular expression '%s' is not one of RE2: %s."
+                            "The regular expression '%s' is not valid RE2 syntax: %s."
                                     .formatted(beat.topicRegex().get(), broken.getDescription())));
         }
     }
@@ -246,10 +250,10 @@ public final class ConsumerGroup {
                             || !assignorBefore.equals(member.assignor);
             outdate(
                     isRequested
-                            ? member.cause(Kind.SUBSCRIPTION, "wants other topics")
+                            ? member.cause(Kind.SUBSCRIPTION, "changed its subscription or assignor")
                             : Cause.of(
                                     Kind.TOPICS,
-                                    "a regular expression resolves to other topics, after a change of topics or ACLs"));
+                                    "a regular expression resolves to different topics after a change of topics or ACLs"));
         }
         return reconcile(member, beat, nowMs);
     }
@@ -287,7 +291,7 @@ public final class ConsumerGroup {
         int heardEpoch = member.isClassic() ? member.epoch : beat.memberEpoch();
         boolean moved = handover.advance(member, beat.owned(), heardEpoch, nowMs);
         if (member.isClassic()) {
-            sessions.awaitRelease(member, nowMs); // Until it has asked for its assignment.
+            sessions.awaitRelease(member, nowMs); // Runs until it sends SyncGroup.
         }
         boolean waits = member.waits || target.isOutdated();
         return new Answer(
@@ -301,10 +305,10 @@ public final class ConsumerGroup {
                         : Optional.empty());
     }
 
-    /// Works out who is to have what, where that is due.
+    /// Computes a new target assignment if it is outdated and the assignment interval has elapsed.
     private void assign(long nowMs) {
         if (!target.isOutdated()) {
-            return; // To ask all members for their assignor would be most of a report's work.
+            return; // Selecting the assignor scans all members, which would dominate a heartbeat.
         }
         var assignor = Assignors.get(assignorName());
         target.assign(assignor, settings.assignmentIntervalMs(), nowMs)
@@ -314,11 +318,11 @@ public final class ConsumerGroup {
     private Answer onLeave(Heartbeat goodbye, Topics topics, long nowMs) {
         var error = members.refusal(goodbye.memberId(), goodbye.instanceId());
         if (error != Errors.NONE) {
-            return Answer.refused(error, "There is no such member.");
+            return Answer.refused(error, "The member is not in the group.");
         }
         var member = members.get(goodbye.memberId());
         if (goodbye.memberEpoch() == Heartbeat.AWAY && member.instanceId.isPresent()) {
-            // Its session goes on: so long its partitions are kept for it.
+            // The member keeps its partitions until its session times out.
             member.epoch = Heartbeat.AWAY;
             member.previousEpoch = 0;
             members.release(member, member.leaving);
@@ -349,7 +353,7 @@ public final class ConsumerGroup {
         diary.note(why);
     }
 
-    /// Puts those out who are silent, or who keep what is another's.
+    /// Removes the members whose session timeout or rebalance timeout has elapsed.
     public void expire(long nowMs) {
         for (var member : sessions.takeExpired(nowMs)) {
             remove(member, whyExpired(member, nowMs), nowMs);
@@ -361,18 +365,18 @@ public final class ConsumerGroup {
         return member.sessionDeadlineMs <= nowMs
                 ? member.cause(
                         Kind.SILENT,
-                        "was not heard of for %s ms".formatted(member.sessionTimeoutMs(settings)))
+                        "timed out: no heartbeat for %s ms".formatted(member.sessionTimeoutMs(settings)))
                 : member.cause(
                         Kind.STOPPED_POLLING,
-                        "did not follow a change of the assignment within %s ms"
+                        "did not acknowledge an assignment change within %s ms"
                                 .formatted(member.rebalanceTimeoutMs));
     }
 
-    // ---- members of the classic protocol: they join by a report of that kind ----
+    // ---- classic protocol members; their JoinGroup is processed as a heartbeat ----
 
-    /// Takes a sign of life of a member of the classic protocol.
+    /// Processes the heartbeat of a classic protocol member.
     ///
-    /// @return [Errors#REBALANCE_IN_PROGRESS] if it is to join again
+    /// @return [Errors#REBALANCE_IN_PROGRESS] if the member must rejoin
     public Errors classicHeartbeat(
             GenerationMember who, Topics topics, ConsumerGroupSettings current, long nowMs) {
         settings = current;
@@ -388,7 +392,8 @@ public final class ConsumerGroup {
                 });
     }
 
-    /// A member of the classic protocol wants to know what it may read, see [#assigned(String)].
+    /// Processes the SyncGroup request of a classic protocol member. [#assigned(String)] returns
+    /// its assignment.
     public Errors classicSync(GenerationMember who, long nowMs) {
         return classics.sync(who, settings, nowMs);
     }
@@ -397,17 +402,17 @@ public final class ConsumerGroup {
         return classics;
     }
 
-    /// What a member may read now.
+    /// Returns the member's current assignment, without the partitions pending revocation.
     public Set<PartitionId> assigned(String memberId) {
         var member = members.get(memberId);
         return member == null ? Set.of() : member.assigned();
     }
 
-    /// Takes a member out that leaves by LeaveGroup, or that an operator has leave: whatever
-    /// protocol it speaks. Must be called within [#inOneEpoch].
+    /// Removes a member of either protocol on a LeaveGroup request from the member or an admin
+    /// client. Must be called within [#inOneEpoch].
     ///
     /// @param memberId may be empty for a static member
-    /// @param why completes a sentence that begins with the member
+    /// @param why completes a sentence whose subject is the member
     public Errors takeOut(
             String memberId, Optional<String> instanceId, Kind kind, String why, long nowMs) {
         var member = memberId.isEmpty() ? members.ofInstance(instanceId) : members.get(memberId);
@@ -421,12 +426,13 @@ public final class ConsumerGroup {
         return error;
     }
 
-    /// What has befallen the group since this was asked last.
+    /// Returns the rebalances since the last call.
     public List<Episode> takeEpisodes() {
         return diary.take();
     }
 
-    /// When [#expire(long)] is due at the latest; [Long#MAX_VALUE] when nothing is.
+    /// Returns the time by which [#expire(long)] must be called, or [Long#MAX_VALUE] if no timeout
+    /// is pending.
     public long wakeAtMs() {
         return sessions.wakeAtMs();
     }
@@ -444,7 +450,8 @@ public final class ConsumerGroup {
 
     // ---- saving ----
 
-    /// Whether the store knows the member as it is here, be it gone. Before that nobody is told.
+    /// Returns true if the member's current state, or its removal, is saved. No response may report
+    /// a change before that.
     public boolean isSaved(String memberId) {
         return members.isSaved(memberId);
     }
@@ -453,17 +460,19 @@ public final class ConsumerGroup {
         return members.isSaved();
     }
 
-    /// Who has come, changed or gone since the last save began.
+    /// Returns the ids of the members that were added, changed or removed since the last save
+    /// began.
     public Set<String> unsaved() {
         return members.unsaved();
     }
 
-    /// Whether there is something to save, and nothing being saved.
+    /// Returns true if there are unsaved changes and no save is in flight.
     public boolean mayBeginSave() {
         return members.mayBeginSave();
     }
 
-    /// What has changed since the last save. There is one at a time, until [#decided(boolean)].
+    /// Returns the changes since the last save. No other save may begin until [#decided(boolean)]
+    /// is called.
     public ChangeConsumerGroup beginSave(int coordinatorEpoch) {
         var ids = members.beginSave();
         return new ChangeConsumerGroup(
@@ -479,14 +488,15 @@ public final class ConsumerGroup {
                 coordinatorEpoch);
     }
 
-    /// @param saved false if nobody knows, or will ever know: it goes into the next save
+    /// @param saved false if the save was rejected or its outcome is unknown; its changes are then
+    ///     included in the next save
     public void decided(boolean saved) {
         members.decided(saved);
     }
 
     // ---- views ----
 
-    /// As Kafka's tools show it.
+    /// Returns Kafka's name for the group's state.
     public String stateName() {
         if (members.size() == 0) {
             return "Empty";
@@ -526,7 +536,7 @@ public final class ConsumerGroup {
         return members.size() == 0;
     }
 
-    /// When the group got its first member or lost its last one.
+    /// Returns the time at which the group got its first member or lost its last one.
     public long stateSinceMs() {
         return stateSinceMs;
     }

@@ -2,14 +2,14 @@ package io.moldau.broker.group.consumer;
 
 import java.util.Map;
 
-/// What one group goes by.
+/// The effective settings of a consumer group.
 ///
-/// @param sessionTimeoutMs a member that is silent for so long is taken for dead
-/// @param heartbeatIntervalMs how often members report
-/// @param assignmentIntervalMs the least time between two assignments
-/// @param maxSize members of one group
+/// @param sessionTimeoutMs a member that sends no heartbeat for this long is removed
+/// @param heartbeatIntervalMs the interval between a member's heartbeats
+/// @param assignmentIntervalMs the minimum time between two target assignments
+/// @param maxSize the maximum number of members
 /// @param migration whether a group with members may change its protocol
-/// @param assignors to choose from
+/// @param assignors the assignors that members may request
 public record ConsumerGroupSettings(
         int sessionTimeoutMs,
         int heartbeatIntervalMs,
@@ -18,8 +18,8 @@ public record ConsumerGroupSettings(
         MigrationPolicy migration,
         Assignors assignors) {
 
-    /// Whoever waits for partitions that another one is letting go of reports more often, so that
-    /// they are read again soon.
+    /// The heartbeat interval of a member that waits for a new target assignment or for another
+    /// member to revoke partitions. It is short so that consumption resumes quickly.
     static final int WAITING_INTERVAL_MS = 500;
 
     public static ConsumerGroupSettings defaults() {
@@ -32,7 +32,7 @@ public record ConsumerGroupSettings(
                 Assignors.ALL);
     }
 
-    /// @param ofGroup settings of one group, under Kafka's names and checked before
+    /// @param ofGroup the group's validated config overrides, by their Kafka names
     public ConsumerGroupSettings with(Map<String, String> ofGroup) {
         return new ConsumerGroupSettings(
                 of(ofGroup, "consumer.session.timeout.ms", sessionTimeoutMs),

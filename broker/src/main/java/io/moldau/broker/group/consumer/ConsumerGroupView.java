@@ -5,10 +5,10 @@ import io.moldau.metadata.PartitionId;
 import java.util.List;
 import java.util.Set;
 
-/// A group as operators see it.
+/// A snapshot of a consumer group for ConsumerGroupDescribe.
 ///
-/// @param epoch of members, subscriptions and topics
-/// @param assignmentEpoch of the shares, which lags behind until they are worked out
+/// @param epoch the group epoch, which a change of members, subscriptions or topics increments
+/// @param assignmentEpoch the group epoch for which the target assignment was computed
 public record ConsumerGroupView(
         String groupId,
         String state,

@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One member as its group knows it. Changed by [ConsumerMembers] and the rules around it only.
+/// A member of a consumer group. Only [ConsumerMembers] and the group's request processing modify
+/// it.
 final class ConsumerMember {
     static final long NEVER = Long.MAX_VALUE;
 
@@ -31,14 +32,14 @@ final class ConsumerMember {
     /// The last resolution of its regular expression with its own principal, on this coordinator.
     @Nullable ResolvedRegex resolvedRegex;
 
-    /// What it says of itself if it speaks the classic protocol; its epochs are generations then.
+    /// Present if the member uses the classic protocol. Its member epoch is then its generation.
     Optional<Classic> classic = Optional.empty();
 
-    /// The group's epoch that it has come to.
+    /// The member epoch, which is the assignment epoch that the member has reached.
     int epoch;
 
-    /// The one that it was in when it came to this one. Until it says otherwise it may be there
-    /// still.
+    /// The last epoch that the member acknowledged before [#epoch]. It may still use this one if it
+    /// missed a response.
     int previousEpoch;
 
     /// The member epoch in which each of [#partitions] was assigned (KIP-1251).
@@ -47,14 +48,15 @@ final class ConsumerMember {
     /// The partitions that it owns, including those pending revocation.
     final Set<PartitionId> partitions = assignmentEpochs.keySet();
 
-    /// Those of them that it is asked to let go of.
+    /// The partitions that the member has been asked to revoke.
     Set<PartitionId> leaving = Set.of();
 
-    /// Another coordinator told it last, and what that was is not known: it may have stopped
-    /// reading what it is to have after all.
+    /// True after a coordinator failover, until the next response. The previous coordinator may
+    /// have asked the member to revoke partitions that it now keeps, so that response must contain
+    /// the full assignment.
     boolean isToldByOthers;
 
-    /// Others have not let go yet of what it is to have.
+    /// True if other members still own partitions of this member's target assignment.
     boolean waits;
 
     long sessionDeadlineMs = NEVER;
@@ -109,7 +111,7 @@ final class ConsumerMember {
                 Collections.unmodifiableMap(new HashMap<>(assignmentEpochs)));
     }
 
-    /// Takes the place of `old`, which was this static member before it restarted.
+    /// Takes over the state of `old`, the entry of this static member before its restart.
     void inherit(ConsumerMember old) {
         assignmentEpochs.putAll(old.assignmentEpochs);
         rebalanceTimeoutMs = old.rebalanceTimeoutMs;
@@ -124,7 +126,7 @@ final class ConsumerMember {
         return assignmentEpoch != null && assignmentEpoch <= memberEpoch;
     }
 
-    /// Whether the report says that it wants something else than before.
+    /// Returns true if the heartbeat changes the subscription or the requested assignor.
     private boolean wantsOther(Heartbeat beat) {
         return !wanted(beat).equals(subscription)
                 || (beat.assignor().isPresent() && !beat.assignor().equals(assignor));
@@ -138,9 +140,9 @@ final class ConsumerMember {
                 regex.equals(subscription.regex()) ? subscription.regexTopics() : Set.of());
     }
 
-    /// Takes over what the report says of the member itself.
+    /// Applies the member's fields from a heartbeat.
     ///
-    /// @return whether any of it is new
+    /// @return whether any field changed
     boolean learn(Heartbeat beat) {
         var speaks = beat.memberEpoch() == Heartbeat.JOINING ? beat.classic() : classic;
         boolean isNews =
@@ -162,7 +164,7 @@ final class ConsumerMember {
         return isNews;
     }
 
-    /// All that it may read.
+    /// Returns the owned partitions that are not pending revocation.
     Set<PartitionId> assigned() {
         if (leaving.isEmpty()) {
             return PartitionId.copyOf(partitions);
@@ -172,7 +174,7 @@ final class ConsumerMember {
         return Collections.unmodifiableSet(assigned);
     }
 
-    /// Names it as the cause of a new epoch.
+    /// Creates a rebalance reason that names this member.
     Cause cause(Kind kind, String what) {
         return new Cause(kind, id, clientId, described() + " " + what);
     }
@@ -185,7 +187,8 @@ final class ConsumerMember {
         return classic.isPresent();
     }
 
-    /// Whether that protocol would suit it in a classic group; who speaks the other one has no say.
+    /// Returns true if the member supports this classic protocol. Always true for a consumer
+    /// protocol member.
     boolean offers(String protocol) {
         return classic.map(said ->
                         said.protocols().stream()
@@ -193,12 +196,12 @@ final class ConsumerMember {
                 .orElse(true);
     }
 
-    /// How long it may be silent; one of the classic protocol says so itself.
+    /// Returns the session timeout. A classic protocol member sets its own.
     int sessionTimeoutMs(ConsumerGroupSettings settings) {
         return classic.map(Classic::sessionTimeoutMs).orElse(settings.sessionTimeoutMs());
     }
 
-    /// Who it is, for people.
+    /// Identifies the member in log messages and rebalance reasons.
     String described() {
         return "%s (client %s %s%s)"
                 .formatted(

@@ -14,18 +14,20 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Who belongs to a group, who has which partition, and what of that is not saved yet.
+/// The members of a consumer group, the owner of each partition, and the members that have unsaved
+/// changes.
 final class ConsumerMembers {
     private final Map<String, ConsumerMember> members = new TreeMap<>();
     private final Map<String, ConsumerMember> byInstance = new HashMap<>();
     private final Map<PartitionId, ConsumerMember> owners = new HashMap<>();
 
-    /// Ids of those who are not in the store as they are here.
+    /// The ids of the members that were added, changed or removed since the last save began.
     private final Set<String> unsaved = new HashSet<>();
 
     private Set<String> underWay = Set.of();
 
-    /// Nothing of this group is in the store, where another one of its name may be.
+    /// True until the first save succeeds. Until then the store may contain another group with the
+    /// same id.
     private boolean isNew = true;
 
     void add(ConsumerMember member) {
@@ -46,13 +48,15 @@ final class ConsumerMembers {
         var other = owners.put(partition, member);
         check(
                 other == null || other.equals(member),
-                "%s is given to %s while %s has it",
+                "%s is assigned to %s while %s owns it",
                 partition,
                 member.id,
-                other == null ? "nobody" : other.id);
+                other == null ? "no member" : other.id);
     }
 
-    /// @return whether nobody else had it
+    /// Assigns the partition to the member unless it has an owner.
+    ///
+    /// @return whether the partition was assigned
     boolean take(ConsumerMember member, PartitionId partition, int assignmentEpoch) {
         if (owners.containsKey(partition)) {
             return false;
@@ -85,7 +89,7 @@ final class ConsumerMembers {
         return instanceId.map(byInstance::get).orElse(null);
     }
 
-    /// Checks that a call comes from who it says.
+    /// Validates the member id and the instance id of a request.
     Errors refusal(String memberId, Optional<String> instanceId) {
         if (instanceId.isPresent()) {
             var holder = ofInstance(instanceId);
@@ -99,12 +103,12 @@ final class ConsumerMembers {
         return members.containsKey(memberId) ? Errors.NONE : Errors.UNKNOWN_MEMBER_ID;
     }
 
-    /// In the order of their ids.
+    /// Returns the members, ordered by member id.
     Collection<ConsumerMember> all() {
         return members.values();
     }
 
-    /// A copy, for walks that remove.
+    /// Returns a copy, so that members can be removed during iteration.
     List<ConsumerMember> listed() {
         return List.copyOf(members.values());
     }
@@ -117,9 +121,9 @@ final class ConsumerMembers {
         return owners.keySet();
     }
 
-    // ---- what is to be saved ----
+    // ---- saving ----
 
-    /// Whether the store has the member as it is here, or knows that it is gone.
+    /// Returns true if the member's current state, or its removal, is saved.
     boolean isSaved(String memberId) {
         return !unsaved.contains(memberId) && !underWay.contains(memberId);
     }
@@ -132,19 +136,19 @@ final class ConsumerMembers {
         return unsaved.isEmpty() && underWay.isEmpty();
     }
 
-    /// Whether there is something to save, and nothing being saved.
+    /// Returns true if there are unsaved changes and no save is in flight.
     boolean mayBeginSave() {
         return !unsaved.isEmpty() && underWay.isEmpty();
     }
 
-    /// Whether those who are to be saved are all that there are.
+    /// Returns true if the next save contains all members and replaces the stored group.
     boolean isNew() {
         return isNew;
     }
 
-    /// Those who are to be saved from now on, until [#decided(boolean)] tells what came of it.
+    /// Starts a save and returns the ids of its members. [#decided(boolean)] completes it.
     Set<String> beginSave() {
-        check(underWay.isEmpty(), "%s members are being saved already", underWay.size());
+        check(underWay.isEmpty(), "a save of %s members is already in flight", underWay.size());
         underWay = Set.copyOf(unsaved);
         unsaved.clear();
         return underWay;

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Gives partitions out like cards, one to each member in turn, so that each topic is spread. Who
-/// is near to a partition gets it, as long as there is room.
+/// Distributes partitions to members round-robin, so that each topic is spread across them. Members
+/// in a rack with a replica of the partition are preferred while they are below their quota.
 final class Dealer {
     private final Racks racks;
 
-    /// Members with room, by their racks.
+    /// The members that are below their quota, by rack.
     private final Map<String, Deque<Hand>> hands = new HashMap<>();
 
-    /// What there is room for in each rack.
+    /// The number of partitions that the members of each rack can still receive.
     private final Map<String, Integer> rooms = new HashMap<>();
 
     private record Hand(String rack, Set<PartitionId> share, int size) {}
@@ -27,8 +27,8 @@ final class Dealer {
         this.racks = racks;
     }
 
-    /// @param share is filled
-    /// @param size that it comes to
+    /// @param share the member's assignment, to which partitions are added
+    /// @param size the number of partitions that the member must end up with
     void seat(String memberId, Set<PartitionId> share, int size) {
         if (share.size() < size) {
             var hand = new Hand(racks.of(memberId), share, size);
@@ -37,7 +37,7 @@ final class Dealer {
         }
     }
 
-    /// @param cards as many as there is room for
+    /// @param cards exactly as many partitions as the members can receive
     void deal(List<PartitionId> cards) {
         var left = new ArrayList<PartitionId>();
         for (var card : cards) {

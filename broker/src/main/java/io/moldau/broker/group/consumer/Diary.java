@@ -6,9 +6,10 @@ import io.moldau.broker.group.story.Moves;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Why a group comes to its next epoch, noted until it is there.
+/// Collects the reasons for a consumer group's next rebalance until its target assignment is
+/// computed.
 final class Diary {
-    /// Causes named one by one.
+    /// The number of reasons that are recorded for one rebalance. Further reasons are only counted.
     private static final int CAUSES_TOLD = 8;
 
     private final List<Cause> causes = new ArrayList<>();
@@ -23,7 +24,8 @@ final class Diary {
         }
     }
 
-    /// The group is in its next epoch. Nobody stands still for that.
+    /// Records a rebalance with the collected reasons. Its pause is 0, because a consumer group has
+    /// no synchronization barrier.
     void close(long nowMs, int epoch, int memberCount, Moves moves) {
         episodes.add(
                 new Episode(nowMs, epoch, memberCount, 0, moves, List.copyOf(causes), moreCauses));

@@ -2,5 +2,5 @@ package io.moldau.broker.group.consumer;
 
 import java.util.Optional;
 
-/// Who a member of the classic protocol says that it is.
+/// The member id, instance id and generation in a classic protocol request.
 public record GenerationMember(String memberId, Optional<String> instanceId, int generation) {}

@@ -6,8 +6,8 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// How partitions go from one member to another: who has too many lets go of them first, and only
-/// then may somebody else have them.
+/// Reconciles members with the target assignment. A partition is assigned to its new owner only
+/// after the previous owner has revoked it.
 final class Handover {
     private final ConsumerMembers members;
     private final Target target;
@@ -19,11 +19,11 @@ final class Handover {
         this.sessions = sessions;
     }
 
-    /// Brings a member as near to its share as it can come now.
+    /// Moves a member as close to its target assignment as is currently possible.
     ///
-    /// @param owned what it reads, if it says so
-    /// @param heardEpoch the last one that it has heard of for certain
-    /// @return whether it may read something else than before
+    /// @param owned the partitions that the member owns, if the heartbeat reports them
+    /// @param heardEpoch the last member epoch that the member is known to have received
+    /// @return whether the member's assignment changed
     boolean advance(
             ConsumerMember member, Optional<Set<PartitionId>> owned, int heardEpoch, long nowMs) {
         if (member.epoch == target.epoch()
@@ -63,7 +63,7 @@ final class Handover {
             }
         }
         if (member.epoch != target.epoch()) {
-            // Of those that came in between it has not heard.
+            // The member may have missed the epochs in between.
             member.previousEpoch = heardEpoch;
             member.epoch = target.epoch();
             members.changed(member);
@@ -85,9 +85,10 @@ final class Handover {
         member.leaving = leaving;
     }
 
-    /// Whether a member that learns by joining what it may read would learn something new: it is to
-    /// let go of something, or can have all that it lacks. To join for less would stop it for
-    /// nothing, so whose share stays the same stays in its epoch.
+    /// Returns true if a classic protocol member must rejoin: it has partitions to revoke, or all
+    /// partitions that it lacks are available. A rejoin interrupts consumption, so none is
+    /// requested for only some of the partitions, and a member whose assignment is unchanged keeps
+    /// its epoch.
     boolean isToRejoin(ConsumerMember member) {
         var share = target.assignable(member);
         return !member.leaving.isEmpty()
@@ -99,7 +100,7 @@ final class Handover {
                                                 || members.isFree(partition)));
     }
 
-    /// Whether a member is where it is to be.
+    /// Returns true if the member has reached its target assignment.
     boolean isThere(ConsumerMember member) {
         return member.isClassic()
                 ? member.leaving.isEmpty() && member.partitions.equals(target.of(member))

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// What a member reports. What is missing has not changed since it last said so.
+/// A ConsumerGroupHeartbeat request. An absent field is unchanged since the member last sent it.
 ///
-/// @param memberEpoch the one it was told last; [#JOINING], [#LEAVING] or [#AWAY]
-/// @param rebalanceTimeoutMs how long it may take to let go of partitions, or -1
-/// @param owned the partitions that it reads, those included that it is about to let go of
-/// @param classic what a member says that joins by the classic protocol; empty for all others
+/// @param memberEpoch the last epoch that the member received, or [#JOINING], [#LEAVING] or [#AWAY]
+/// @param rebalanceTimeoutMs the maximum time to revoke partitions, or -1 if unchanged
+/// @param owned the partitions that the member owns, including those that it is revoking
+/// @param classic present if the heartbeat represents a JoinGroup request of the classic protocol
 public record Heartbeat(
         String memberId,
         int memberEpoch,
@@ -28,10 +28,10 @@ public record Heartbeat(
     public static final int JOINING = 0;
     public static final int LEAVING = -1;
 
-    /// A static member leaves and means to come back: its partitions are kept for it.
+    /// A static member leaves temporarily and keeps its partitions.
     public static final int AWAY = -2;
 
-    /// A report of the consumer protocol.
+    /// Creates a heartbeat of the consumer protocol.
     public Heartbeat(
             String memberId,
             int memberEpoch,
@@ -64,8 +64,8 @@ public record Heartbeat(
         return topicRegex.isPresent() ? topicRegex.filter(regex -> !regex.isEmpty()) : current;
     }
 
-    /// Whether it says everything, as after a change of the coordinator. It is told everything
-    /// then.
+    /// Returns true if all fields are set, as after a coordinator change. The response then
+    /// contains the full assignment.
     boolean isWhole() {
         return rebalanceTimeoutMs >= 0
                 && owned.isPresent()

@@ -2,17 +2,17 @@ package io.moldau.broker.group.consumer;
 
 import java.util.Locale;
 
-/// In which direction a group with members may change its protocol:
-/// `group.consumer.migration.policy`.
+/// The directions in which a group with members may change its protocol
+/// (`group.consumer.migration.policy`).
 public enum MigrationPolicy {
     DISABLED,
-    /// From the classic protocol to that of KIP-848.
+    /// From a classic group to a consumer group.
     UPGRADE,
-    /// Back again.
+    /// From a consumer group to a classic group.
     DOWNGRADE,
     BIDIRECTIONAL;
 
-    /// @param name in any case, as Kafka takes it
+    /// @param name case-insensitive, as in Kafka
     public static MigrationPolicy of(String name) {
         return valueOf(name.strip().toUpperCase(Locale.ROOT));
     }

@@ -5,13 +5,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Which members are near to which partitions: a replica is in their rack, or in their zone as
-/// clouds call it.
+/// The racks of members and of partition replicas, for rack-aware assignment.
 ///
-/// @param ofMembers by member id; who does not say where it is, is missing
-/// @param ofPartitions racks with a replica
+/// @param ofMembers the racks by member id; members without a rack are absent
+/// @param ofPartitions returns the racks that have a replica of a partition
 record Racks(Map<String, String> ofMembers, Function<PartitionId, Set<String>> ofPartitions) {
-    /// Where nobody says anything, all are in one place.
+    /// If no member has a rack, all members and partitions are treated as being in this one.
     private static final String NOWHERE = "";
 
     static final Racks NONE = new Racks(Map.of(), _ -> Set.of());

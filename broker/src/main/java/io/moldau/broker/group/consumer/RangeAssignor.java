@@ -12,10 +12,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
-/// Cuts each topic into stretches of neighbouring partitions, one for each member that wants it. So
-/// topics with as many partitions and the same readers are read side by side, as joins need it.
+/// Splits each topic into contiguous partition ranges, one for each subscribed member. Topics with
+/// the same partition count and the same subscribers are therefore co-partitioned, as joins
+/// require.
 ///
-/// Members keep their order, and newcomers go to the end: what moves is what the new lengths take.
+/// Members keep their order and new members are appended, so partitions move only as far as the new
+/// range sizes require.
 final class RangeAssignor implements Assignor {
 
     @Override
@@ -47,7 +49,8 @@ final class RangeAssignor implements Assignor {
         return shares;
     }
 
-    /// The readers of each topic, in their order. Mostly they are the same for all.
+    /// Returns the subscribers of each topic, in order. Usually all topics have the same
+    /// subscribers.
     private static Map<Uuid, Set<String>> readers(List<Subscriber> inOrder) {
         var readers = new HashMap<Uuid, Set<String>>();
         if (UniformAssignor.areAlike(inOrder)) {
@@ -66,8 +69,8 @@ final class RangeAssignor implements Assignor {
         return readers;
     }
 
-    /// As many as there are partitions for. Those who have something of the topic come first, in
-    /// the order in which they have it.
+    /// Selects at most one member per partition. Members that already have partitions of the topic
+    /// come first, in partition order.
     private static List<String> ranked(Set<String> readers, Iterable<String> present, int count) {
         var ranked = new LinkedHashSet<String>();
         for (var memberId : present) {

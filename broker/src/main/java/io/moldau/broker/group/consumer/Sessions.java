@@ -2,25 +2,25 @@ package io.moldau.broker.group.consumer;
 
 import java.util.List;
 
-/// Until when a group believes in its members.
+/// Tracks the session deadlines and revocation deadlines of a consumer group's members.
 final class Sessions {
     private final ConsumerMembers members;
 
-    /// A deadline that moves away leaves an early wake-up behind, which costs one look at the
-    /// members and no more.
+    /// If a deadline is extended, the timer still fires early, which costs one scan of the members.
     private long wakeAtMs = ConsumerMember.NEVER;
 
     Sessions(ConsumerMembers members) {
         this.members = members;
     }
 
-    /// The member has been heard of.
+    /// Restarts the member's session timeout.
     void renew(ConsumerMember member, ConsumerGroupSettings settings, long nowMs) {
         member.sessionDeadlineMs = nowMs + member.sessionTimeoutMs(settings);
         wakeBy(member.sessionDeadlineMs);
     }
 
-    /// The member has been asked to let go of partitions, now or before.
+    /// Starts the rebalance timeout of a member that must revoke partitions or rejoin, unless it is
+    /// already running.
     void awaitRelease(ConsumerMember member, long nowMs) {
         if (member.releaseDeadlineMs == ConsumerMember.NEVER) {
             member.releaseDeadlineMs = nowMs + member.rebalanceTimeoutMs;
@@ -28,7 +28,7 @@ final class Sessions {
         }
     }
 
-    /// The member is where it is to be, unless there is something left to let go of.
+    /// Cancels the member's rebalance timeout, unless it still has partitions to revoke.
     void onFollowed(ConsumerMember member) {
         if (member.leaving.isEmpty()) {
             member.releaseDeadlineMs = ConsumerMember.NEVER;
@@ -43,7 +43,7 @@ final class Sessions {
         return wakeAtMs;
     }
 
-    /// Those whose time is up.
+    /// Returns the members whose deadline has passed, and computes the next wake-up time.
     List<ConsumerMember> takeExpired(long nowMs) {
         wakeAtMs = ConsumerMember.NEVER;
         var expired =

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Who is to have which partition in the end. Worked out anew, in a new epoch, whenever members,
-/// their subscriptions or the topics have changed.
+/// The assignment that the members of a consumer group converge to. It is recomputed, with a new
+/// epoch, after a change of members, subscriptions or topics.
 final class Target {
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
@@ -124,11 +124,11 @@ final class Target {
                     : Optional.of(
                             Cause.of(
                                     Kind.COORDINATOR,
-                                    "partitions were changing hands when the coordinator changed"));
+                                    "the coordinator changed while partitions were being reassigned"));
         }
         return before.equals(partitionCounts())
                 ? Optional.empty()
-                : Optional.of(Cause.of(Kind.TOPICS, "topics came or went, or got more partitions"));
+                : Optional.of(Cause.of(Kind.TOPICS, "subscribed topics were created or deleted, or partitions were added"));
     }
 
     /// Whether the restored assignment is a valid target: every member has reached the group epoch,
@@ -182,10 +182,10 @@ final class Target {
         return Optional.of(subscribed);
     }
 
-    /// Works the shares out, if they are outdated.
+    /// Recomputes the target assignment if it is outdated.
     ///
-    /// @param intervalMs the least time since that was done last
-    /// @return what moves by that; empty if it was not done
+    /// @param intervalMs the minimum time since the previous computation
+    /// @return the partitions that move; empty if no assignment was computed
     Optional<Moves> assign(Assignor assignor, long intervalMs, long nowMs) {
         if (!isOutdated() || nowMs - assignedAtMs < intervalMs) {
             return Optional.empty();
@@ -224,7 +224,7 @@ final class Target {
         return Moves.of(moved);
     }
 
-    /// A static member is another process from now on.
+    /// Transfers the target assignment of a restarted static member to its new member id.
     void inherit(ConsumerMember old, ConsumerMember heir) {
         var share = shares.remove(old.id);
         if (share != null) {

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// The topics that there are, as far as groups care. Another one stands for other topics or other
-/// numbers of partitions; who leads them is the same to a group.
+/// The topic metadata that assignments depend on. A new instance is created only when topics are
+/// created or deleted or partition counts change; leader changes do not affect groups.
 public final class Topics {
     private static final int CACHED_REGEXES_MAX = 100;
 
@@ -33,8 +33,8 @@ public final class Topics {
         return new Topics(image);
     }
 
-    /// @param before the image that came before `after`
-    /// @return this one if nothing has changed that groups care for
+    /// @param before the image that precedes `after`
+    /// @return this instance if no change affects assignments
     public Topics after(ClusterImage before, ClusterImage after) {
         return after.topicChangesSince(before).stream().anyMatch(Topics::matters)
                 ? new Topics(after)
@@ -50,7 +50,7 @@ public final class Topics {
                 || before.partitions().size() != after.partitions().size();
     }
 
-    /// How many partitions each topic of the subscription has.
+    /// Returns the partition count of each existing topic in the subscription.
     Map<Uuid, Integer> of(Subscription subscription) {
         var found = new HashMap<Uuid, Integer>();
         for (var names : List.of(subscription.topics(), subscription.regexTopics())) {
@@ -90,7 +90,7 @@ public final class Topics {
         }
     }
 
-    /// Where replicas of a partition are, as of when the topics last changed.
+    /// Returns the racks of the partition's replicas at the time this snapshot was created.
     Set<String> racksOf(PartitionId partition) {
         var topic = image.topic(partition.topicId());
         var racks = new HashSet<String>();
@@ -105,18 +105,18 @@ public final class Topics {
         return racks;
     }
 
-    /// Null where there is no such topic.
+    /// Returns null if the topic does not exist.
     public @Nullable Uuid idOf(String name) {
         var topic = image.topic(name);
         return topic == null ? null : topic.id();
     }
 
-    /// Null for a topic that is gone.
+    /// Returns null if the topic does not exist.
     public @Nullable String nameOf(Uuid topicId) {
         return image.topicName(topicId);
     }
 
-    /// Such as `orders-3`; a topic that is gone has its id only.
+    /// Returns a name such as `orders-3`. For a deleted topic the topic id replaces the topic name.
     String nameOf(PartitionId partition) {
         var name = image.topicName(partition.topicId());
         return "%s-%s".formatted(name == null ? partition.topicId() : name, partition.partition());

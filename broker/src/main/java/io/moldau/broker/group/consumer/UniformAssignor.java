@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/// Gives everybody the same number of partitions, within one, and moves as few as that takes. Those
-/// that move go to members in a rack with one of their replicas, where there are. Members that want
-/// different topics are [UnlikeShares]' business.
+/// Assigns each member the same number of partitions, within one, and moves as few partitions as
+/// possible. A partition that moves preferably goes to a member in a rack with one of its replicas.
+/// [UnlikeShares] handles groups whose members have different subscriptions.
 final class UniformAssignor implements Assignor {
     static final Comparator<PartitionId> IN_ORDER =
             Comparator.comparingInt(PartitionId::partition).thenComparing(PartitionId::topicId);
@@ -46,8 +46,8 @@ final class UniformAssignor implements Assignor {
         var shares = new HashMap<String, Set<PartitionId>>();
         for (var member : subscribers) {
             var present = member.present().stream().filter(free::contains).toList();
-            // Who has one more than the least keeps it, as long as somebody may: others would get
-            // it by a move.
+            // A member above the minimum keeps one extra partition while extras remain, because
+            // giving that to another member would cost a move.
             boolean oneMore = present.size() > least && withOneMore > 0;
             withOneMore -= oneMore ? 1 : 0;
             int size = oneMore ? least + 1 : least;
@@ -65,7 +65,7 @@ final class UniformAssignor implements Assignor {
         return shares;
     }
 
-    /// Who has to give something up keeps what is near.
+    /// A member above its quota keeps its rack-local partitions first.
     private static Comparator<PartitionId> nearFirst(String memberId, Racks racks) {
         return Comparator.comparing((PartitionId p) -> !racks.areNear(memberId, p))
                 .thenComparing(IN_ORDER);

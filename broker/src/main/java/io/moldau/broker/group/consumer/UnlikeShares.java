@@ -13,9 +13,10 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/// Shares partitions among members that want different topics: everybody keeps what it has, free
-/// partitions go to whoever has least, and then one at a time moves from a member to another that
-/// has at least two fewer, until there is no such pair.
+/// Builds a uniform assignment for members with different subscriptions. Members keep their
+/// partitions, and unassigned partitions go to the least loaded subscriber. Partitions then move
+/// one at a time to a subscriber that has at least two fewer than their owner, until no such move
+/// remains.
 final class UnlikeShares {
     private static final Comparator<Share> BY_SIZE =
             Comparator.comparingInt(Share::size).thenComparing(share -> share.memberId);
@@ -73,14 +74,15 @@ final class UnlikeShares {
     }
 
     Map<String, Set<PartitionId>> assign() {
-        // Topics that few want come first: the others can make up for them.
+        // Topics with few subscribers are assigned first, because the other topics can compensate
+        // for the imbalance.
         var topics = new ArrayList<>(takers.keySet());
         topics.sort(
                 Comparator.comparingInt((Uuid topic) -> takers.get(topic).size())
                         .thenComparing(Comparator.naturalOrder()));
         topics.forEach(this::giveOut);
         boolean moved = true;
-        while (moved) { // Each move makes the shares more alike, so there is a last one.
+        while (moved) { // Terminates because each move reduces the imbalance.
             moved = false;
             for (var topic : topics) {
                 moved |= level(topic);

@@ -1,11 +1,10 @@
-/// Consumer groups of KIP-848, in which the coordinator says who reads what.
+/// Consumer groups (KIP-848), in which the coordinator computes the assignment.
 ///
-/// What lives here: one group as a pure core ([ConsumerGroup]: what a member reports and the time
-/// go in, its answer and what is to be saved come out), and the assignors. What it may touch: the
-/// metadata's types, and nothing that waits, sleeps or sends. Who calls it: the runtime of all
-/// coordinators in `broker.group`, and the simulator.
+/// [ConsumerGroup] is a pure state machine: it takes a heartbeat and the time, and produces the
+/// response and the changes to save. The package also contains the server-side assignors. It does
+/// no I/O and never blocks; `broker.group` runs the groups.
 ///
-/// Source: KIP-848 (the protocol), KIP-1082 (member ids), KIP-345 (static members).
+/// See KIP-848 (the protocol), KIP-1082 (member ids) and KIP-345 (static members).
 @NullMarked
 package io.moldau.broker.group.consumer;
 

@@ -1,34 +1,30 @@
 package io.moldau.broker.group.story;
 
-/// Why a group shared its partitions out anew.
+/// A reason for a rebalance.
 ///
-/// @param memberId whose doing it was; empty where it was no member's
-/// @param clientId as its client calls itself
-/// @param text who and what, as a sentence without its full stop
+/// @param memberId the member that caused it; empty if no member did
+/// @param clientId that member's client id
+/// @param text a description, as a sentence without the final period
 public record Cause(Kind kind, String memberId, String clientId, String text) {
-    /// Clients have a say in a cause, so its length is theirs too, up to here.
+    /// The text contains strings from clients, so its length is limited.
     private static final int CHARS_MAX = 400;
 
     public enum Kind {
         JOINED(""),
         CAME_BACK(""),
         RESTARTED(
-                "Give each consumer a group.instance.id of its own: then one that restarts within its"
-                        + " session timeout keeps its partitions."),
+                "Set a unique group.instance.id for each consumer, so that a consumer that restarts within its session timeout keeps its partitions."),
         LEFT(""),
         STOPPED_POLLING(
-                "Its records took longer than max.poll.interval.ms: let it take fewer at a time"
-                        + " (max.poll.records), or raise max.poll.interval.ms."),
+                "Processing the records took longer than max.poll.interval.ms: reduce max.poll.records or increase max.poll.interval.ms."),
         SILENT(
-                "Its process, its machine or the network was gone. How long that goes unnoticed is"
-                        + " session.timeout.ms; for groups of the consumer protocol it is the group's"
-                        + " consumer.session.timeout.ms."),
+                "The consumer's process, host or network failed. The time to detect this is session.timeout.ms, or the group's consumer.session.timeout.ms with the consumer protocol."),
         SUBSCRIPTION(""),
         TOPICS(""),
         COORDINATOR(""),
-        /// The group came to speak the other protocol.
+        /// The group was upgraded or downgraded.
         PROTOCOL(""),
-        /// No cause, but what one made it do.
+        /// The member rejoined because of a rebalance that had another reason.
         CALLED_BACK(""),
         OTHER("");
 
@@ -38,7 +34,7 @@ public record Cause(Kind kind, String memberId, String clientId, String text) {
             this.advice = advice;
         }
 
-        /// What to change where a setting is to blame; else empty.
+        /// Returns a recommendation if a setting can help; otherwise an empty string.
         public String advice() {
             return advice;
         }
@@ -48,7 +44,7 @@ public record Cause(Kind kind, String memberId, String clientId, String text) {
         text = text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX);
     }
 
-    /// One that no member is behind.
+    /// Creates a reason that no member caused.
     public static Cause of(Kind kind, String text) {
         return new Cause(kind, "", "", text);
     }

@@ -2,13 +2,14 @@ package io.moldau.broker.group.story;
 
 import java.util.List;
 
-/// A group has shared its partitions out anew.
+/// One rebalance of a group.
 ///
 /// @param atMs wall-clock time
-/// @param epoch the group's epoch from then on, or its generation
-/// @param stoodStillMs how long its members waited for one another; 0 where nobody did
-/// @param moved what changed hands
-/// @param causes oldest first; the first few when there were many
+/// @param epoch the resulting group epoch or generation
+/// @param stoodStillMs how long the members waited for each other; 0 for a consumer group
+/// @param moved the partitions whose owner changed
+/// @param causes oldest first; limited to the first few
+/// @param moreCauses the number of further reasons
 public record Episode(
         long atMs,
         int epoch,

@@ -3,9 +3,9 @@ package io.moldau.broker.group.story;
 import java.util.Collection;
 import java.util.List;
 
-/// Partitions that went from one member to another.
+/// The partitions whose owner changed in a rebalance.
 ///
-/// @param first names such as `orders-3`; the first few when there were many
+/// @param first names such as `orders-3`, sorted and limited to the first few
 public record Moves(int count, List<String> first) {
     private static final int NAMED = 20;
 

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// The last episodes of the groups that had any lately.
+/// The latest rebalances of the groups that have rebalanced most recently.
 public final class Stories {
     private static final int GROUPS_MAX = 1_000;
     private static final int EPISODES_MAX = 100;
 
-    /// A client that is there again after so long was restarted, and not added.
+    /// A client id that joins within this time after it left counts as restarted rather than added.
     private static final long RESTART_MS_MAX = 300_000;
 
-    /// The group that was quiet for longest comes first.
+    /// Ordered by the time of the last rebalance, oldest first.
     private final Map<String, Deque<Episode>> byGroup = new LinkedHashMap<>();
 
     public void add(String groupId, Episode episode) {
@@ -33,12 +33,12 @@ public final class Stories {
         }
     }
 
-    /// Oldest first.
+    /// Returns the group's rebalances, oldest first.
     public List<Episode> of(String groupId) {
         return List.copyOf(byGroup.getOrDefault(groupId, new ArrayDeque<>()));
     }
 
-    /// Who joins may be somebody who has just left: that says more than both do alone.
+    /// Matches each join with a recent leave, to detect restarts and poll timeouts.
     private static Episode understood(Episode episode, Deque<Episode> story) {
         var goodbyes = new ArrayList<Cause>();
         for (var past : story) {
@@ -62,7 +62,7 @@ public final class Stories {
                 episode.moreCauses());
     }
 
-    /// Each goodbye explains one return.
+    /// Tracks the unmatched leaves. Each leave matches at most one join.
     private static void follow(List<Cause> goodbyes, Cause cause) {
         switch (cause.kind()) {
             case LEFT -> goodbyes.add(cause);
@@ -74,17 +74,18 @@ public final class Stories {
         }
     }
 
-    /// A process keeps its member id while it lives, in the consumer protocol. One that leaves and
-    /// comes back with it had not polled, and says so in no other way.
+    /// With the consumer protocol a process keeps its member id for its lifetime. A member that
+    /// leaves and rejoins with the same id has probably exceeded `max.poll.interval.ms`, which the
+    /// protocol does not report in any other way.
     private static Cause understood(Cause joined, List<Cause> goodbyes) {
         if (goodbyes.stream().anyMatch(left -> left.memberId().equals(joined.memberId()))) {
             return joined.as(
                     Kind.STOPPED_POLLING,
-                    " again after it had left: it had stopped polling, or had unsubscribed");
+                    " again after leaving: it had stopped polling or had unsubscribed");
         }
         return goodbyes.stream().anyMatch(left -> left.clientId().equals(joined.clientId()))
                 ? joined.as(
-                        Kind.RESTARTED, " after one of that name had left: it looks like a restart")
+                        Kind.RESTARTED, " after a member with the same client id left: probably a restart")
                 : joined;
     }
 

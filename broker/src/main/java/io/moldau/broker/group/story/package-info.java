@@ -1,8 +1,8 @@
-/// What befell a group: who came and went and why, and what that cost.
+/// The rebalance history of groups: which members joined or left and why, how long the group
+/// paused, and which partitions moved.
 ///
-/// What lives here: the last episodes of each group, in the memory of its coordinator and bounded.
-/// What it may touch: nothing. Who calls it: the cores of both protocols name causes, the
-/// coordinators' runtime keeps them, and the operator's port shows them.
+/// The history is bounded and is kept only in the coordinator's memory. The state machines of both
+/// protocols create the reasons, the coordinator records them, and the admin endpoint serves them.
 @NullMarked
 package io.moldau.broker.group.story;
 

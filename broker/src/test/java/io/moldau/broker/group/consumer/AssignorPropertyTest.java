@@ -23,12 +23,13 @@ import net.jqwik.api.constraints.IntRange;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/// The assignors beside dull rules for what they promise.
+/// Checks the assignors' guarantees with simple, independent computations.
 class AssignorPropertyTest {
     private final Assignor uniform = new UniformAssignor();
     private final Assignor range = new RangeAssignor();
 
-    /// Topics of some partitions, and members to whom those were given at random, some to nobody.
+    /// Random topics, and members with a random current assignment that leaves some partitions
+    /// unassigned.
     private record Case(Map<Uuid, Integer> counts, List<Subscriber> members) {
         static Case of(int memberCount, int topicCount, boolean alike, long seed) {
             var random = new Random(seed);
@@ -68,7 +69,7 @@ class AssignorPropertyTest {
             return all;
         }
 
-        /// As it is once the members have what was worked out.
+        /// Returns the case in which the members have the computed assignment.
         Case after(Map<String, Set<PartitionId>> shares) {
             return new Case(
                     counts,
@@ -114,7 +115,8 @@ class AssignorPropertyTest {
                 .allMatch(share ->
                         share.size() == total / members
                                 || share.size() == (total + members - 1) / members);
-        // Whoever has most keeps one more than the others; all that is above has to move.
+        // The members with the most partitions keep the extra ones; all partitions above the quota
+        // must move.
         var sizes = given.members().stream().map(m -> m.present().size()).toList();
         var sorted = new ArrayList<>(sizes);
         sorted.sort(Comparator.reverseOrder());
@@ -131,7 +133,7 @@ class AssignorPropertyTest {
         assertThat(moved).isEqualTo(must);
     }
 
-    /// As near as can be at first, and without more moves later.
+    /// The first assignment is as rack-local as possible, and a second one moves nothing.
     @Property(tries = 100)
     void uniformGivesPartitionsToThoseWhoAreNear(
             @ForAll @IntRange(min = 1, max = 4) int membersInRack,
@@ -244,7 +246,7 @@ class AssignorPropertyTest {
         for (int i = 0; i < 100; i++) {
             counts.put(new Uuid(7, i), 100);
         }
-        var threads = ManagementFactory.getThreadMXBean(); // Others use the machine as well.
+        var threads = ManagementFactory.getThreadMXBean(); // CPU time is independent of other load.
         for (var assignor : List.of(uniform, range)) {
             long bestNanos = Long.MAX_VALUE;
             Map<String, Set<PartitionId>> shares = Map.of();

@@ -14,8 +14,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/// Members and coordinators come and go and lose messages. The rig sees to it that no partition is
-/// ever read by two members.
+/// Members join, leave and crash, coordinators fail over, and responses are lost. The fixture
+/// checks that no partition is ever consumed by two members.
 class ConsumerGroupPropertyTest {
     enum What {
         REPORT,

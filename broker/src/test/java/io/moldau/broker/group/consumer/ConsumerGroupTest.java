@@ -33,7 +33,7 @@ class ConsumerGroupTest {
         var anne = rig.clients.getFirst();
         var bert = rig.client("bert").reports();
         assertThat(bert.reads()).isEmpty();
-        anne.keepsAll = true; // Its last records take a while.
+        anne.keepsAll = true; // It delays the revocation.
 
         anne.reports();
         anne.reports();
@@ -115,7 +115,7 @@ class ConsumerGroupTest {
     @Test
     void whoseShareStayedIsNotFencedByANewCoordinatorEither() {
         var rig = ConsumerRig.settled(2, "anne", "bert");
-        rig.client("carl"); // There is nothing for it, but a new epoch for all.
+        rig.client("carl"); // It gets no partition, but all members get a new epoch.
         rig.settle();
 
         rig.takeOver();
@@ -167,7 +167,7 @@ class ConsumerGroupTest {
         assertThat(anne.owned).hasSize(6);
     }
 
-    /// As when nothing can be saved for a while, and others join meanwhile.
+    /// This happens if saves fail for a while and other members join meanwhile.
     @Test
     void whoMissedTheNewsOfSeveralEpochsIsNotFenced() {
         var rig = ConsumerRig.settled(2, "anne", "bert");
@@ -208,7 +208,7 @@ class ConsumerGroupTest {
         assertThat(heir.epoch).isEqualTo(epoch);
     }
 
-    /// Found by the simulation, seed 90696365: it was told of an unknown error.
+    /// Found by the simulation, seed 90696365: the member received `UNKNOWN_SERVER_ERROR`.
     @Test
     void aStaticMemberComesBackWhileTheSharesAreStillThoseOfAnEmptyGroup() {
         // given
@@ -217,7 +217,7 @@ class ConsumerGroupTest {
         var late = new GenerationMember("gone", Optional.empty(), 1);
         rig.group.classicHeartbeat(late, Topics.of(rig.store.image()), rig.settings, rig.nowMs);
         rig.settings =
-                ConsumerGroupSettings.defaults(); // A second from one assignment to the next.
+                ConsumerGroupSettings.defaults(); // The assignment interval is 1 s.
         rig.staticClient("bert", "static").reports().leavesForAWhile();
 
         // when
@@ -278,7 +278,7 @@ class ConsumerGroupTest {
         lost.removeAll(anne.owned);
 
         assertThat(commit(rig, "anne", anne.epoch, anne.owned)).isEqualTo(Errors.NONE);
-        // It had set out when the news came.
+        // This commit was in flight when the epoch changed.
         assertThat(commit(rig, "anne", before, anne.owned)).isEqualTo(Errors.NONE);
         assertThat(commit(rig, "anne", before, lost)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
         assertThat(commit(rig, "anne", before - 1, anne.owned))
@@ -309,7 +309,7 @@ class ConsumerGroupTest {
                 .extracting(Cause::text)
                 .startsWith(
                         "bert (client client /127.0.0.1) joined",
-                        "anne (client client /127.0.0.1) was not heard of for 45000 ms");
+                        "anne (client client /127.0.0.1) timed out: no heartbeat for 45000 ms");
         assertThat(episodes.getFirst().moved().first()).containsExactly("t-1");
         assertThat(episodes.getFirst().stoodStillMs()).isZero();
     }
@@ -355,7 +355,8 @@ class ConsumerGroupTest {
         assertThat(rig.group.view().assignorName()).isEqualTo("range");
     }
 
-    /// Found by the simulation: what the newcomer was about to go on from had expired by then.
+    /// Found by the simulation: the offsets from which the new member would have resumed had
+    /// expired by then.
     @Test
     void subscriptionsCountBeforeThereIsAnAssignment() {
         // given

@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.HashTreePMap;
 
-/// A group in virtual time, saved at once, with members that act like Kafka's. After each report no
-/// partition is read by two of them, but for one that was silent for its whole session: it reads on
-/// until it hears that it is out, and cannot commit.
+/// A consumer group in virtual time, with immediate saves and members that behave like Kafka's.
+/// After each heartbeat it asserts that no partition has two owners. A member whose session has
+/// expired is exempt: it keeps consuming until it learns that it was removed, but cannot commit.
 final class ConsumerRig {
     final MemoryGroupStore store = new MemoryGroupStore();
     final List<Client> clients = new ArrayList<>();
@@ -35,14 +35,15 @@ final class ConsumerRig {
     private ClusterImage image = store.image();
     private Topics currentTopics = Topics.of(image);
 
-    /// What new clients subscribe to beside topic `t`.
+    /// The regular expression that new clients subscribe to in addition to topic `t`.
     Optional<String> patternOfAll = Optional.empty();
 
     ConsumerGroup group =
             ConsumerGroup.movedOver(
                     new ConsumerGroupImage("g", 0, nowMs, HashTreePMap.empty()), settings, nowMs);
 
-    /// Members of topic `t`, which has `partitions`, all at rest.
+    /// Creates a stable group whose members subscribe to topic `t`, which has `partitions`
+    /// partitions.
     static ConsumerRig settled(int partitions, String... names) {
         var rig = new ConsumerRig();
         rig.store.withTopic("t", partitions);
@@ -61,7 +62,7 @@ final class ConsumerRig {
         return new Client(name, Optional.of(instance));
     }
 
-    /// Everybody reports until nothing changes any more.
+    /// Sends enough rounds of heartbeats for all members to reconcile.
     void settle() {
         for (int round = 0; round < 10; round++) {
             clients.forEach(Client::reports);
@@ -74,12 +75,12 @@ final class ConsumerRig {
         save();
     }
 
-    /// Another node goes on from what was saved.
+    /// Restores the group from its saved state, as a new coordinator does.
     void takeOver() {
         group = ConsumerGroup.restored(store.image().consumerGroup("g"), settings, nowMs);
     }
 
-    /// Those who died are put out, and the others come to rest.
+    /// Advances the time until crashed members have timed out and the others have reconciled.
     void settleAfterDeaths() {
         for (int i = 0; i < 10; i++) {
             settle();
@@ -110,7 +111,7 @@ final class ConsumerRig {
         int epoch;
         Set<PartitionId> owned = new HashSet<>();
 
-        /// It tells everything: at first, and after anything that went wrong.
+        /// True if the next heartbeat sets all fields, as it does initially and after any error.
         boolean tellsAll = true;
 
         boolean tellsOwned;
@@ -125,11 +126,11 @@ final class ConsumerRig {
             clients.add(this);
         }
 
-        /// One heartbeat, after which it reads what it was told to.
+        /// Sends one heartbeat and applies the response.
         Client reports() {
             send(epoch);
             if (last.error() != Errors.NONE) {
-                owned.clear(); // Put out: it begins again.
+                owned.clear(); // Fenced: it must rejoin.
                 epoch = Heartbeat.JOINING;
                 tellsAll = true;
             } else {
@@ -178,7 +179,7 @@ final class ConsumerRig {
                     .collect(Collectors.toSet());
         }
 
-        /// Its session goes on, whether or not it learns of that.
+        /// An accepted heartbeat renews the session even if the response is lost.
         private void heard(Answer answer) {
             if (answer.error() == Errors.NONE) {
                 heardMs = nowMs;
@@ -201,20 +202,20 @@ final class ConsumerRig {
                     "/127.0.0.1");
         }
 
-        /// The coordinator dies before it has saved what it was about to tell.
+        /// Sends a heartbeat to a coordinator that crashes before it saves the result.
         void reportsToADyingCoordinator() {
             heard(process(heartbeat(epoch)));
             tellsAll = true;
             takeOver();
         }
 
-        /// Nobody hears of it.
+        /// Stops the client without leaving the group.
         void dies() {
             clients.remove(this);
             owned.clear();
         }
 
-        /// The answer never came.
+        /// Sends a heartbeat whose response is lost.
         void reportsInVain() {
             send(epoch);
             tellsAll = true;
@@ -232,7 +233,7 @@ final class ConsumerRig {
             return send(Heartbeat.AWAY);
         }
 
-        /// Numbers of the partitions of topic `t` that it reads.
+        /// Returns the numbers of the partitions that it owns.
         Set<Integer> reads() {
             var numbers = new TreeSet<Integer>();
             owned.forEach(partition -> numbers.add(partition.partition()));
