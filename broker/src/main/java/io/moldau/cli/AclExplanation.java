@@ -8,8 +8,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// What a decision of the authorizer means to a person: which rule made it, or which one is
-/// missing.
+/// Explains an authorization result: the ACL that decided it, or the ACL that is missing.
 record AclExplanation(Question question, Verdict verdict) {
 
     String sentence() {
@@ -28,16 +27,16 @@ record AclExplanation(Question question, Verdict verdict) {
 
     String why() {
         return switch (verdict) {
-            case Verdict.SuperUser _ -> "it is an admin, or named in super.users";
-            case Verdict.Allowed(var rule) -> "a rule allows " + words(rule);
+            case Verdict.SuperUser _ -> "the principal is an admin user or is listed in super.users";
+            case Verdict.Allowed(var rule) -> "an ACL allows " + words(rule);
             case Verdict.Denied(var rule) ->
-                    "a rule denies " + words(rule) + ", and that goes before all that allow";
+                    "an ACL denies " + words(rule) + ", and a deny ACL takes precedence over allow ACLs";
             case Verdict.NoRules(var allowsEveryone) ->
                     allowsEveryone
-                            ? "no rule speaks of it, and allow.everyone.if.no.acl.found=true"
-                            : "no rule speaks of it";
+                            ? "the resource has no ACLs, and allow.everyone.if.no.acl.found=true"
+                            : "the resource has no ACLs";
             case Verdict.ByPlugin _, Verdict.PluginFailed _ -> Denials.reason(verdict);
-            case Verdict.NothingAllows _ -> "there are rules for it, and none of them allows this";
+            case Verdict.NothingAllows _ -> "the resource has ACLs, but none allows this operation";
         };
     }
 
@@ -50,7 +49,8 @@ record AclExplanation(Question question, Verdict verdict) {
                         rule.entry().host().equals("*") ? "" : " from " + rule.entry().host());
     }
 
-    /// The line to type for the opposite; empty where it is allowed.
+    /// Returns the command that would allow the operation, or an empty string if it is allowed or a
+    /// plug-in decides.
     String remedy() {
         return switch (verdict) {
             case Verdict.Denied(var rule) ->
@@ -89,7 +89,7 @@ record AclExplanation(Question question, Verdict verdict) {
                 : "%s %s".formatted(AclOptions.option(type), quoted(name));
     }
 
-    /// For a shell.
+    /// Quotes the text for a shell if necessary.
     private static String quoted(String text) {
         return text.matches("[\\w.:@%+=/,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }

@@ -19,38 +19,38 @@ import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// How rules of access are said on the command line, and how they are written for people: the words
-/// are those of Kafka's documentation, `DescribeConfigs` for one.
+/// The command-line options for ACLs, and their display names. Operations and resource types are
+/// spelled as in Kafka's documentation, such as `DescribeConfigs`.
 final class AclOptions {
     private AclOptions() {}
 
-    /// What a rule or a question is about.
+    /// The options that select a resource.
     static final class Resources {
-        @Option(names = "--topic", paramLabel = "NAME", description = "a topic; '*' for all")
+        @Option(names = "--topic", paramLabel = "NAME", description = "topic name, or '*' for all topics")
         private String topic;
 
-        @Option(names = "--group", paramLabel = "ID", description = "a consumer group")
+        @Option(names = "--group", paramLabel = "ID", description = "consumer group id")
         private String group;
 
         @Option(
                 names = "--transactional-id",
                 paramLabel = "ID",
-                description = "a transactional producer")
+                description = "transactional id")
         private String transactionalId;
 
-        @Option(names = "--delegation-token", paramLabel = "ID", description = "a token")
+        @Option(names = "--delegation-token", paramLabel = "ID", description = "delegation token id")
         private String token;
 
         @Option(
                 names = "--user-principal",
                 paramLabel = "NAME",
-                description = "the owner of tokens, for CreateTokens and DescribeTokens")
+                description = "token owner, for CreateTokens and DescribeTokens")
         private String user;
 
-        @Option(names = "--cluster", description = "the cluster itself")
+        @Option(names = "--cluster", description = "the cluster resource")
         private boolean cluster;
 
-        @Option(names = "--prefixed", description = "all whose name begins so")
+        @Option(names = "--prefixed", description = "treat the resource name as a prefix")
         private boolean prefixed;
 
         boolean isGiven() {
@@ -80,7 +80,7 @@ final class AclOptions {
             var given = given();
             if (given.size() != 1) {
                 throw CliException.usage(
-                        "Say what it is about: one of --topic, --group, --transactional-id, --delegation-token, --user-principal and --cluster.");
+                        "Specify exactly one resource: --topic, --group, --transactional-id, --delegation-token, --user-principal or --cluster.");
             }
             return given.getFirst();
         }
@@ -93,7 +93,7 @@ final class AclOptions {
                     prefixed ? PatternType.PREFIXED : PatternType.LITERAL);
         }
 
-        /// All rules that could decide about it.
+        /// Returns a filter for all ACLs that apply to the resource.
         ResourcePatternFilter about() {
             var resource = resource();
             return new ResourcePatternFilter(
@@ -103,14 +103,14 @@ final class AclOptions {
         }
     }
 
-    /// Who, what and from where.
+    /// The options that define ACLs: resource, principal, operations and host.
     static final class Rule {
         @Mixin private Resources resources;
 
         @Option(
                 names = "--principal",
                 required = true,
-                description = "who, as User:NAME or NAME; 'User:*' for everybody")
+                description = "principal, as User:NAME or NAME; 'User:*' for all users")
         private String principal;
 
         @Option(
@@ -118,7 +118,7 @@ final class AclOptions {
                 required = true,
                 split = ",",
                 description =
-                        "Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, ClusterAction, IdempotentWrite, CreateTokens, DescribeTokens, TwoPhaseCommit or All; several with commas")
+                        "comma-separated list of Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, ClusterAction, IdempotentWrite, CreateTokens, DescribeTokens, TwoPhaseCommit or All")
         private List<String> operations;
 
         @Option(
@@ -165,7 +165,7 @@ final class AclOptions {
                     .toList();
         }
 
-        /// Such as `User:edu to Read topic orders`.
+        /// Returns a description such as `User:edu to Read topic orders`.
         String sentence() {
             return "%s to %s %s"
                     .formatted(
@@ -187,24 +187,24 @@ final class AclOptions {
                 .filter(operation ->
                         word(operation).equalsIgnoreCase(word.replace("_", "").replace("-", "")))
                 .findFirst()
-                .orElseThrow(() -> CliException.usage("There is no operation %s.".formatted(word)));
+                .orElseThrow(() -> CliException.usage("Unknown operation %s.".formatted(word)));
     }
 
-    /// `DESCRIBE_CONFIGS` as `DescribeConfigs`.
+    /// Converts `DESCRIBE_CONFIGS` to `DescribeConfigs`.
     static String word(Enum<?> constant) {
         return Arrays.stream(constant.name().split("_"))
                 .map(part -> part.charAt(0) + part.substring(1).toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining());
     }
 
-    /// Such as `topic orders`, or `topics that begin with orders-`.
+    /// Returns a description such as `topic orders` or `topics with the prefix orders-`.
     static String named(ResourcePattern pattern) {
         if (pattern.resourceType() == ResourceType.CLUSTER) {
             return "the cluster";
         }
         var type = pattern.resourceType().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         if (pattern.patternType() == PatternType.PREFIXED) {
-            return "%ss that begin with %s".formatted(type, pattern.name());
+            return "%ss with the prefix %s".formatted(type, pattern.name());
         }
         return pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE)
                 ? "every " + type

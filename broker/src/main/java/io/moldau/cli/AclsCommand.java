@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "acls",
         description = {
-            "Who may do what: the rules, why something is allowed or not, and what was denied.",
-            "They hold where the nodes are started with authorizer.class.name."
+            "Manage ACLs, explain authorization results and list recent denials.",
+            "ACLs are enforced only by nodes that set authorizer.class.name."
         },
         subcommands = {
             AclsCommand.ListRules.class,
@@ -47,15 +47,15 @@ import picocli.CommandLine.Option;
         })
 final class AclsCommand extends CommandGroup {
 
-    @Command(name = "list", description = "The rules; those that match, if anything is given.")
+    @Command(name = "list", description = "List all ACLs, or those that match the options.")
     static final class ListRules extends AdminCommand {
         @Mixin private AclOptions.Resources resources;
 
-        @Option(names = "--principal", description = "only what is said of this one, as User:NAME")
+        @Option(names = "--principal", description = "only the ACLs of this principal, as User:NAME")
         private String principal;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var filter =
                     new AclBindingFilter(
                             resources.isGiven() ? resources.about() : ResourcePatternFilter.ANY,
@@ -84,7 +84,7 @@ final class AclsCommand extends CommandGroup {
                         AclOptions.word(rule.entry().operation()),
                         rule.entry().host());
             }
-            print(table, "There are no such rules.");
+            print(table, "There are no matching ACLs.");
             warnOfIneffective(admin, rules);
         }
 
@@ -121,23 +121,23 @@ final class AclsCommand extends CommandGroup {
     @Command(
             name = "allow",
             description =
-                    "Adds a rule: moldau acls allow --principal edu --operation Read --topic t")
+                    "Add an allow ACL: moldau acls allow --principal edu --operation Read --topic t")
     static final class Allow extends AdminCommand {
         @Mixin private AclOptions.Rule rule;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             add(admin, rule.bindings(AclPermissionType.ALLOW));
             done("Allowed %s.".formatted(rule.sentence()));
         }
     }
 
-    @Command(name = "deny", description = "Adds a rule that goes before all that allow.")
+    @Command(name = "deny", description = "Add a deny ACL, which takes precedence over allow ACLs.")
     static final class Deny extends AdminCommand {
         @Mixin private AclOptions.Rule rule;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             add(admin, rule.bindings(AclPermissionType.DENY));
             done("Denied %s.".formatted(rule.sentence()));
         }
@@ -147,33 +147,33 @@ final class AclsCommand extends CommandGroup {
         admin.createAcls(rules).all().get();
     }
 
-    @Command(name = "remove", description = "Removes rules, those that allow and those that deny.")
+    @Command(name = "remove", description = "Remove the matching allow and deny ACLs.")
     static final class Remove extends AdminCommand {
         @Mixin private AclOptions.Rule rule;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var removed = admin.deleteAcls(rule.filters()).all().get();
             if (removed.isEmpty()) {
-                throw CliException.failure("There is no rule for %s.".formatted(rule.sentence()));
+                throw CliException.failure("There is no ACL for %s.".formatted(rule.sentence()));
             }
             done(
                     "Removed %s %s for %s."
                             .formatted(
                                     removed.size(),
-                                    removed.size() == 1 ? "rule" : "rules",
+                                    removed.size() == 1 ? "ACL" : "ACLs",
                                     rule.sentence()));
         }
     }
 
     @Command(
             name = "explain",
-            description = "Says whether somebody may do something, and by which rule.")
+            description = "Show whether a principal is authorized for an operation, and which ACL decides.")
     static final class Explain extends AdminCommand {
         @Mixin private AclOptions.Rule asked;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             if (!HostPattern.isValid(asked.host())) {
                 throw CliException.usage(
                         "--host must be an IP address or a CIDR range, not '%s'."
@@ -217,7 +217,7 @@ final class AclsCommand extends CommandGroup {
             return object;
         }
 
-        /// Decides here as the nodes do: with their rules and settings, and the same code.
+        /// Builds a local instance of the nodes' authorizer from the cluster's ACLs and settings.
         private Authorizer authorizer(Admin admin) throws Exception {
             var node = admin.describeCluster().nodes().get().iterator().next();
             var settings = settings(admin, node);
@@ -269,7 +269,8 @@ final class AclsCommand extends CommandGroup {
             }
         }
 
-        /// Users whom no rule concerns, and of whom Kafka's protocol does not tell.
+        /// Returns the admin users, which bypass ACLs. The Kafka protocol does not expose them, so
+        /// they are read from the admin endpoint.
         private List<String> admins(Admin admin, Node node) throws Exception {
             try {
                 return OperatorPorts.lines(admin, node, "/admins").stream()
@@ -279,7 +280,7 @@ final class AclsCommand extends CommandGroup {
                 session()
                         .err()
                         .println(
-                                "moldau: Who is an admin, and may do everything, is not known here. "
+                                "moldau: Cannot list the admin users, which bypass ACLs, so the result ignores them. "
                                         + unreachable.getMessage());
                 return List.of();
             }

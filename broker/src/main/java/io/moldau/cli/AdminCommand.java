@@ -11,9 +11,9 @@ import org.apache.kafka.common.KafkaFuture;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// A command that asks the cluster something through Kafka's admin client and prints the answer.
+/// A command that sends requests with Kafka's admin client and prints the result.
 abstract class AdminCommand extends MoldauCommand {
-    /// How an answer is printed.
+    /// The value of `--format`.
     enum Format {
         TABLE,
         JSON
@@ -25,30 +25,31 @@ abstract class AdminCommand extends MoldauCommand {
             names = "--format",
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "for people or for programs")
+            description = "output format")
     private Format format;
 
     @Override
-    final int run() throws Exception {
+    protected final int run() throws Exception {
         try (Admin admin = client.admin()) {
             run(admin);
         }
         return ExitStatus.OK;
     }
 
-    abstract void run(Admin admin) throws Exception;
+    protected abstract void run(Admin admin) throws Exception;
 
-    /// For those who need another client beside.
-    final ClientOptions client() {
+    /// Returns the connection options, for commands that create a second client.
+    protected final ClientOptions client() {
         return client;
     }
 
-    final boolean asJson() {
+    protected final boolean asJson() {
         return format == Format.JSON;
     }
 
-    /// Prints rows, or what is said when there are none.
-    final void print(Table table, String whenEmpty) {
+    /// Prints the table. In text format, an empty table is replaced by `whenEmpty` on standard
+    /// error.
+    protected final void print(Table table, String whenEmpty) {
         if (asJson()) {
             printJson(table.asObjects());
         } else if (table.isEmpty()) {
@@ -58,21 +59,21 @@ abstract class AdminCommand extends MoldauCommand {
         }
     }
 
-    final void printJson(Object value) {
+    protected final void printJson(Object value) {
         session().out().println(Json.of(value));
     }
 
-    /// One line for a person about what was done; programs read the exit status.
-    final void done(String sentence) {
+    /// Prints a status line, unless the format is JSON: scripts use the exit status.
+    protected final void done(String sentence) {
         if (!asJson()) {
             session().out().println(sentence);
         }
     }
 
-    /// Waits for what was asked to be deleted and says so, in the order of `names`.
+    /// Waits for each deletion and reports it, in the order of `names`.
     ///
-    /// @param about what a person is told of a failure
-    final void deleted(
+    /// @param about maps a name and its failure to the exception to report
+    protected final void deleted(
             List<String> names,
             Map<String, KafkaFuture<Void>> results,
             BiFunction<String, Exception, Exception> about)

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
-/// What a node says of itself when it serves: where its data is, what clients will be told, what an
-/// acknowledgement is worth, and two lines to try it.
+/// The summary that a node prints when it is ready: data directories, advertised addresses,
+/// durability of acknowledged records, and two example commands.
 final class Banner {
     private static final long BYTES_PER_MB = 1 << 20;
 
@@ -51,7 +51,7 @@ final class Banner {
         lines.add("  " + session.dim("%-8s".formatted(name)) + " " + text);
     }
 
-    /// The same as one event, for whoever collects logs.
+    /// Logs the same information as one event, for a node whose output is not a terminal.
     void log(Logger logger) {
         logger.atInfo()
                 .addKeyValue("version", Version.number())
@@ -70,19 +70,19 @@ final class Banner {
         return node.clusterId() + ", " + others();
     }
 
-    /// Who else is there, this node's part among them, and how more can come.
+    /// Describes the cluster's nodes, this node's quorum role and the address at which nodes join.
     private String others() {
         var summary = node.cluster();
         var port =
-                summary.address().map(at -> "others join at " + at).orElse("closed to other nodes");
+                summary.address().map(at -> "other nodes join at " + at).orElse("closed to other nodes");
         return summary.nodeIds().size() == 1
-                ? "a cluster of one, " + port
-                : "nodes %s, this one %s, %s"
+                ? "single node, " + port
+                : "nodes %s, this node is %s, %s"
                         .formatted(
                                 summary.nodeIds().stream()
                                         .map(String::valueOf)
                                         .collect(Collectors.joining(" ")),
-                                (summary.votes() ? "votes" : "listens") + role(),
+                                (summary.votes() ? "a voter" : "an observer") + role(),
                                 port);
     }
 
@@ -100,7 +100,7 @@ final class Banner {
         return node.dataDirs().stream().map(Object::toString).collect(Collectors.joining(", "));
     }
 
-    /// What clients will be told, one entry a listener.
+    /// Returns the advertised address of each listener.
     private List<String> addresses() {
         return node.listeners().stream().map(bound -> bound.name() + " " + told(bound)).toList();
     }
@@ -116,7 +116,7 @@ final class Banner {
             return advertised.get().host() + ":" + advertised.get().port();
         }
         return ClientLine.isEverywhere(bound)
-                ? "the address they dial, port " + bound.port()
+                ? "the address that the client connects to, port " + bound.port()
                 : bound.host() + ":" + bound.port();
     }
 
@@ -124,7 +124,7 @@ final class Banner {
         var topics = config.topicDefaults();
         var worth = Durability.of(topics.flushMessages(), topics.flushMs());
         boolean byDefault = topics.flushMessages() == Long.MAX_VALUE;
-        return byDefault ? worth + "; log.flush.interval.messages=1 makes it the disk" : worth;
+        return byDefault ? worth + "; log.flush.interval.messages=1 flushes before acknowledging" : worth;
     }
 
     private static String memory() {
@@ -132,7 +132,7 @@ final class Banner {
         var machineMb = System.getProperty("moldau.memory");
         return machineMb == null
                 ? "heap up to %s MB".formatted(heapMb)
-                : "heap up to %s of %s MB, the rest caches the logs".formatted(heapMb, machineMb);
+                : "heap up to %s of %s MB, the rest is page cache".formatted(heapMb, machineMb);
     }
 
     private static String sinceStart() {

@@ -13,17 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What a start with some settings would do, as far as that can be known without starting.
+/// The outcome of starting a node with given settings, as far as it can be determined without
+/// starting it.
 ///
-/// @param cluster sentences on the role and the cluster; empty if the start fails before that
-/// @param failure the first reason for which the start would fail, with its exit status
+/// @param cluster descriptions of the role and the cluster; empty if startup fails earlier
+/// @param failure the first error that startup would report, with its exit status
 record CheckReport(
         List<SettingLine> settings,
         List<String> cluster,
         List<PortAccess> ports,
         Optional<CliException> failure) {
 
-    /// Runs the checks in the order of a start.
+    /// Runs the checks in the same order as startup.
     static CheckReport of(Sources sources) {
         var settings = new ArrayList<SettingLine>();
         var cluster = new ArrayList<String>();

@@ -1,6 +1,6 @@
 package io.moldau.cli;
 
-/// A command failed for a reason that its user can act on. The message is one sentence.
+/// A command failure that the user can act on. The message is printed as one line.
 final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/// What a `moldau` command needs to be told to reach a node: the listener that asks for least, and
-/// what it asks for.
+/// Builds the connection options for the example commands in the startup banner. It selects the
+/// listener that needs the least client configuration.
 final class ClientLine {
     private static final List<SecurityProtocol> BY_EASE =
             List.of(
@@ -52,7 +52,7 @@ final class ClientLine {
         var settings = config.securityOf(listener);
         var mechanisms = (List<?>) settings.get("sasl.enabled.mechanisms");
         boolean asksForUser = protocol != SecurityProtocol.SSL;
-        // Where nothing is served of what is named, SCRAM is offered.
+        // With Kafka's default, GSSAPI only, and no JAAS configuration, a listener offers SCRAM.
         boolean byScram =
                 mechanisms.contains("SCRAM-SHA-512") || mechanisms.equals(List.of("GSSAPI"));
         if (settings.get("ssl.client.auth").equals("required")

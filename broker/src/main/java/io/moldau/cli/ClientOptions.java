@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Where the broker is and how to talk to it; the same for every command that asks one.
+/// The connection options shared by all commands that act as a Kafka client.
 final class ClientOptions {
 
     private static final int REQUEST_TIMEOUT_MS = 10_000;
@@ -26,19 +26,19 @@ final class ClientOptions {
             names = {"-b", "--bootstrap-server"},
             paramLabel = "HOST:PORT,…",
             defaultValue = "${env:MOLDAU_BOOTSTRAP:-localhost:9092}",
-            description = "brokers to ask first; ${DEFAULT-VALUE} when not given")
+            description = "bootstrap servers (default: ${DEFAULT-VALUE})")
     private String bootstrap;
 
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            description = "client settings as a properties file")
+            description = "properties file with client settings")
     private Path configFile;
 
     @Option(
             names = "-X",
             paramLabel = "KEY=VALUE",
-            description = "one client setting; wins over the file")
+            description = "client setting; overrides the file")
     private final Map<String, String> settings = new LinkedHashMap<>();
 
     @Mixin private LoginOptions login;
@@ -47,16 +47,16 @@ final class ClientOptions {
         return bootstrap;
     }
 
-    /// An admin client of a broker that is known to listen.
+    /// Checks the connection and creates an admin client.
     Admin admin() {
         var properties = properties(Map.of());
         requireListening(properties);
         return Admin.create(properties);
     }
 
-    /// The settings of any of Kafka's clients.
+    /// Returns the settings for an admin client, producer or consumer.
     ///
-    /// @param defaults this command's own, which file and options may change
+    /// @param defaults the command's defaults, which the file and the options override
     Properties properties(Map<String, ?> defaults) {
         var properties = new Properties();
         properties.put("client.id", "moldau-cli");
@@ -80,7 +80,8 @@ final class ClientOptions {
         return properties;
     }
 
-    /// Kafka's clients would resolve them too, but use one that has no value as it is written.
+    /// Kafka's clients also resolve config provider placeholders, but they use an unresolved
+    /// placeholder as a literal value. This method rejects it.
     private static void resolvePlaceholders(Properties properties) {
         Map<String, String> written = new LinkedHashMap<>();
         properties.forEach((name, value) -> written.put(name.toString(), value.toString()));
@@ -92,8 +93,8 @@ final class ClientOptions {
         properties.keySet().removeIf(name -> ConfigProviders.configures(name.toString()));
     }
 
-    /// Kafka's clients retry until their timeout where they cannot connect; this reports the cause
-    /// at once.
+    /// Fails immediately, with the cause, if a client cannot connect. Kafka's clients would retry
+    /// until their timeout.
     ///
     /// @param properties the result of [#properties]
     /// @throws CliException a client with these settings cannot connect
@@ -114,8 +115,8 @@ final class ClientOptions {
                 addresses.add(InetSocketAddress.createUnresolved(host, port));
             } catch (IllegalArgumentException noAddress) {
                 throw CliException.usage(
-                        "%s is no address of a broker; write HOST:PORT, as in localhost:9092."
-                                .formatted(entry.isBlank() ? "An empty text" : entry));
+                        "%s is not a valid broker address; use HOST:PORT, such as localhost:9092."
+                                .formatted(entry.isBlank() ? "An empty string" : entry));
             }
         }
         return addresses;

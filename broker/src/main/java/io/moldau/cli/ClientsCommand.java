@@ -14,13 +14,12 @@ import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `moldau clients`: looks twice, and tells what happened between.
+/// `moldau clients`: samples the connections twice and prints the rates between the samples.
 @Command(
         name = "clients",
         description = {
-            "Who is connected to which node, with which library, and what they do at this moment.",
-            "Kafka's protocol has no place for it: the nodes' operator's ports (admin.listen) are"
-                    + " asked, twice."
+            "List the connected clients of each node, with their library and current traffic.",
+            "The data comes from the nodes' admin endpoints (admin.listen), which are sampled twice."
         })
 final class ClientsCommand extends AdminCommand {
     private static final List<String> NUMBERS =
@@ -30,25 +29,25 @@ final class ClientsCommand extends AdminCommand {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "1",
-            description = "how long to watch (${DEFAULT-VALUE})")
+            description = "time between the samples (default: ${DEFAULT-VALUE})")
     private double seconds;
 
     @Option(
             names = "--admin",
             split = ",",
             paramLabel = "HOST:PORT,…",
-            description = "operator's ports to ask instead of those that the nodes name")
+            description = "admin endpoints to query instead of those in the nodes' settings")
     private final List<String> ports = new ArrayList<>();
 
-    /// A node's page.
+    /// Fetches the `/clients` response of one node.
     private interface Page {
         List<String> lines() throws Exception;
     }
 
     @Override
-    void run(Admin admin) throws Exception {
+    protected void run(Admin admin) throws Exception {
         if (!(seconds > 0)) {
-            throw CliException.usage("--seconds must be more than 0.");
+            throw CliException.usage("--seconds must be greater than 0.");
         }
         var pages = pages(admin);
         var refusals = new HashSet<String>();
@@ -82,7 +81,8 @@ final class ClientsCommand extends AdminCommand {
         return pages;
     }
 
-    /// Nodes of one machine may name the same port, which one of them has: its clients count once.
+    /// Nodes on one machine may configure the same admin port, which only one of them binds.
+    /// Duplicate rows are therefore dropped.
     private static List<Map<String, Object>> ask(List<Page> pages, Set<String> refusals)
             throws Exception {
         var rows = new ArrayList<Map<String, Object>>();
@@ -121,7 +121,7 @@ final class ClientsCommand extends AdminCommand {
                         ? List.of(
                                 "requestsPerSecond", "receivedBytesPerSecond", "sentBytesPerSecond")
                         : List.of("requests", "in", "out"));
-        // People see a column for it where clients send their metrics.
+        // The text table has this column only if a client pushes metrics.
         if (asJson() || rows.stream().anyMatch(row -> row.get("tells") != null)) {
             columns.add("tells");
         }
@@ -148,10 +148,10 @@ final class ClientsCommand extends AdminCommand {
             cells.put("out", Amounts.size(out) + "/s");
             table.row(columns.stream().map(cells::get).toArray());
         }
-        print(table, "Nobody is connected.");
+        print(table, "No clients are connected.");
     }
 
-    /// Who came meanwhile has done all of it since.
+    /// A connection that was opened between the samples counts from zero.
     private static double rate(
             Map<String, Object> now, Map<String, Object> earlier, String field, double passed) {
         long before = earlier == null ? 0 : (Long) earlier.get(field);

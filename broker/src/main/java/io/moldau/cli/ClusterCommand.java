@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "cluster",
-        description = "The cluster as a whole: its id, its nodes, its metadata quorum.",
+        description = "Describe the cluster, its nodes and its metadata quorum, and finalize upgrades.",
         subcommands = {
             ClusterCommand.Overview.class,
             ClusterCommand.Nodes.class,
@@ -38,10 +38,10 @@ final class ClusterCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "info", description = "Cluster id, controller, and how many of what there is.")
+    @Command(name = "info", description = "Show the cluster id, the controller and the number of nodes, topics and partitions.")
     static final class Overview extends AdminCommand {
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var cluster = admin.describeCluster();
             var topics =
                     admin.describeTopics(admin.listTopics().names().get()).allTopicNames().get();
@@ -67,10 +67,10 @@ final class ClusterCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "nodes", description = "The nodes, under the addresses that clients are told.")
+    @Command(name = "nodes", description = "List the brokers with their advertised addresses.")
     static final class Nodes extends AdminCommand {
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var cluster = admin.describeCluster();
             var controller = activeController(admin, cluster.controller().get());
             var table = new Table("id", "host", "port", "rack", "controller");
@@ -89,10 +89,10 @@ final class ClusterCommand extends CommandGroup {
 
     @Command(
             name = "quorum",
-            description = "Who decides on metadata, and how far each has followed.")
+            description = "Show the members of the metadata quorum and their lag.")
     static final class Quorum extends AdminCommand {
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var quorum = admin.describeMetadataQuorum().quorumInfo().get();
             var table = new Table("node", "role", "term", "logEnd", "lag", "lastCaughtUpMs");
             for (var voter : quorum.voters()) {

@@ -23,14 +23,16 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
 
-/// Asks all nodes for their metrics, at once: one that is silent does not keep the others.
+/// Scrapes the metrics of all nodes concurrently, so that an unresponsive node does not delay the
+/// others.
 final class ClusterReader implements AutoCloseable {
     private static final int ANSWER_TIMEOUT_MS = 3_000;
 
     private final Admin admin;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    /// By node id. One that has just died could not say it any more.
+    /// The admin endpoints by node id. They are cached because a node that has just failed no
+    /// longer responds to `DescribeConfigs`.
     private final Map<Integer, HostPort> ports = new ConcurrentHashMap<>();
 
     private final AtomicLong slowestMs = new AtomicLong();
@@ -58,7 +60,7 @@ final class ClusterReader implements AutoCloseable {
         return new Reading(nowNanos, LocalTime.now(ZoneId.systemDefault()), readings);
     }
 
-    /// How long the slowest of the nodes that answered took for the last reading.
+    /// Returns the longest response time of a node in the last scrape.
     long slowestMs() {
         return slowestMs.get();
     }
@@ -71,14 +73,14 @@ final class ClusterReader implements AutoCloseable {
         if (port == null) {
             port = OperatorPorts.portOf(admin, node);
         }
-        ports.remove(node.id()); // Until it has answered there again.
+        ports.remove(node.id()); // Cached again only if this scrape succeeds.
         long begunNanos = System.nanoTime();
         var page = MetricsPage.parse(OperatorPorts.lines(port, "/metrics"));
         long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
         slowestMs.accumulateAndGet(tookMs, Math::max);
         int teller = page.nodeId().orElse(node.id());
-        if (teller != node.id()) { // Both are on one machine and name the same port.
-            throw CliException.failure("at %s node %s answers.".formatted(port, teller));
+        if (teller != node.id()) { // Two nodes on one machine configure the same port.
+            throw CliException.failure("the admin endpoint %s belongs to node %s.".formatted(port, teller));
         }
         ports.put(node.id(), port);
         return new NodeReading(node.id(), address(node), true, page, null);
@@ -89,7 +91,7 @@ final class ClusterReader implements AutoCloseable {
         try {
             return answer.get();
         } catch (CancellationException late) {
-            return silent(node, "no answer in time");
+            return silent(node, "the request timed out");
         } catch (ExecutionException failure) {
             return silent(node, Failures.explained(failure).getMessage());
         }
@@ -101,7 +103,7 @@ final class ClusterReader implements AutoCloseable {
                 address(node),
                 true,
                 null,
-                "Node %s cannot be asked: %s".formatted(node.id(), why));
+                "Cannot read the metrics of node %s: %s".formatted(node.id(), why));
     }
 
     private static String address(Node node) {

@@ -25,12 +25,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// The part of the [Training] that takes three nodes, all in one process: what they say to each
-/// other is the same as between three.
+/// The part of [Training] that needs three nodes. They run in one process, but exchange the same
+/// messages as separate processes.
 ///
-/// Their controller goes twice while clients are at work, without a word and in order. A node runs
-/// that code for the first time when its clients wait for it, however long it has lived, and
-/// loading and linking it takes longer than the election. The same holds for its first deletion.
+/// The controller is stopped twice under client load: by a simulated crash and by a clean shutdown.
+/// A node first runs the failover code while clients are waiting for it, regardless of its uptime,
+/// and loading and linking that code takes longer than the election. The same applies to the first
+/// deletion.
 final class ClusterRehearsal {
     private static final int NODES = 3;
     private static final int TRANSACTIONS = 5;
@@ -48,15 +49,16 @@ final class ClusterRehearsal {
     static void play(Path folder) throws IOException, ExecutionException, InterruptedException {
         var cluster = new ClusterRehearsal(folder);
         cluster.found();
-        cluster.create("rehearsal");
+        cluster.create("training");
         RehearsedLines.produceAndConsume(cluster.brokers(), 0);
         RehearsedLines.run("nodes list -b " + cluster.brokers());
-        cluster.transact("rehearsal");
-        cluster.expire("rehearsal");
+        cluster.transact("training");
+        cluster.expire("training");
 
-        // What it alone has taken last, it must cut off when it is back.
+        // With acks=1 the failed node may have unreplicated records, which it truncates after the
+        // restart.
         var dead = cluster.loseController("death", "1", BrokerNode::vanish);
-        RehearsedLines.run("topics delete rehearsal -b " + cluster.brokers());
+        RehearsedLines.run("topics delete training -b " + cluster.brokers());
         cluster.nodes.add(BrokerNode.start(dead.config(), Clock.system()));
         cluster.loseController("stop", "all", BrokerNode::close);
         cluster.nodes.forEach(BrokerNode::vanish);
@@ -103,14 +105,14 @@ final class ClusterRehearsal {
                         .formatted(topic, NODES, NODES, brokers()));
     }
 
-    /// Its segments go while the play goes on.
+    /// Makes retention delete the topic's segments during the rest of the run.
     private void expire(String topic) {
         RehearsedLines.run(
                 "topics alter %s --config retention.ms=1 -b %s".formatted(topic, brokers()));
     }
 
     private void transact(String topic) {
-        try (var producer = producer("transactional.id", "rehearsal")) {
+        try (var producer = producer("transactional.id", "training")) {
             producer.initTransactions();
             for (int i = 0; i < TRANSACTIONS; i++) {
                 producer.beginTransaction();
@@ -120,7 +122,7 @@ final class ClusterRehearsal {
         }
     }
 
-    /// Returns the node that was the controller, once the others have taken all its records.
+    /// Stops the controller under load, and returns it once all sent records are acknowledged.
     private BrokerNode loseController(String topic, String acks, Consumer<BrokerNode> end)
             throws ExecutionException, InterruptedException {
         create(topic);

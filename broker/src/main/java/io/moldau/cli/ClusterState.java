@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 
-/// The nodes of a cluster and what they hold, asked for at one moment.
+/// A point-in-time description of the cluster's nodes, quorum and topics.
 ///
 /// @param nodes the brokers, including fenced ones
 record ClusterState(List<Node> nodes, QuorumInfo quorum, Collection<TopicDescription> topics) {
@@ -31,7 +31,7 @@ record ClusterState(List<Node> nodes, QuorumInfo quorum, Collection<TopicDescrip
                 admin.describeTopics(names).allTopicNames().get().values());
     }
 
-    /// The brokers and the controller-only nodes, by id.
+    /// Returns the brokers and the controller-only nodes, ordered by id.
     List<Node> all() {
         var controllers =
                 quorum.nodes().values().stream()
@@ -109,7 +109,7 @@ record ClusterState(List<Node> nodes, QuorumInfo quorum, Collection<TopicDescrip
                 .count();
     }
 
-    /// Those that may take replicas.
+    /// Returns the unfenced brokers other than `id`, which can receive its replicas.
     List<Node> aliveBut(int id) {
         return nodes.stream().filter(node -> node.id() != id && !node.isFenced()).toList();
     }

@@ -1,9 +1,9 @@
 package io.moldau.cli;
 
-/// A command that only has commands below it: alone it shows them.
+/// A command that only groups subcommands. Without a subcommand it prints its usage.
 abstract class CommandGroup extends MoldauCommand {
     @Override
-    final int run() {
+    protected final int run() {
         spec().commandLine().usage(session().rawOut());
         return ExitStatus.OK;
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 
-/// Settings to set and to delete, as the admin client wants them.
+/// Builds the operations of an `IncrementalAlterConfigs` request.
 final class ConfigChanges {
     private ConfigChanges() {}
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         description = {
-            "Shows what start would do with the same options, without starting or writing anything:",
+            "Show what start would do with the same options, without starting or writing anything:",
             "the effect of each setting, the cluster that the node joins, and access to each port."
         })
 final class ConfigCheckCommand extends MoldauCommand {
@@ -23,11 +23,11 @@ final class ConfigCheckCommand extends MoldauCommand {
             names = "--format",
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "for people or for programs")
+            description = "output format")
     private AdminCommand.Format format;
 
     @Override
-    int run() {
+    protected int run() {
         var report = CheckReport.of(settings.sources(System.getenv()));
         if (format == AdminCommand.Format.JSON) {
             printJson(report);

@@ -18,22 +18,23 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "configs",
-        description = "Show, set and delete settings of topics and brokers.",
+        description = "Describe, set and delete the settings of topics, brokers and groups.",
         subcommands = {
             ConfigsCommand.Describe.class,
             ConfigsCommand.SetConfigs.class,
             ConfigsCommand.DeleteConfigs.class
         })
 final class ConfigsCommand extends CommandGroup {
-    /// A command about the settings of one topic or broker.
+    /// A command that operates on the settings of one resource.
     abstract static class OfResource extends AdminCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "KIND",
-                description = "topic, broker, or brokers for the default of all brokers")
+                description = "topic, broker, group, or brokers for the cluster-wide default")
         private String kind;
 
-        /// Named as the second positional where the kind has names.
+        /// Returns the resource name, which is the second positional argument, or null if there is
+        /// none.
         abstract @Nullable String name();
 
         final ConfigResource resource() {
@@ -44,14 +45,14 @@ final class ConfigsCommand extends CommandGroup {
                 case "group", "groups" -> new ConfigResource(ConfigResource.Type.GROUP, named());
                 default ->
                         throw CliException.usage(
-                                "%s has no settings; there are topic NAME, broker ID, brokers and group NAME."
+                                "Unknown resource type %s; use topic NAME, broker ID, brokers or group NAME."
                                         .formatted(kind));
             };
         }
 
         private String named() {
             if (name() == null) {
-                throw CliException.usage("Say which %s.".formatted(kind));
+                throw CliException.usage("Specify the %s.".formatted(kind));
             }
             return name();
         }
@@ -72,18 +73,18 @@ final class ConfigsCommand extends CommandGroup {
 
     @Command(
             name = "describe",
-            description = "Settings with their values and where these come from.")
+            description = "Show settings with their values and sources.")
     static final class Describe extends OfResource {
         @Parameters(
                 index = "1",
                 arity = "0..1",
                 paramLabel = "NAME",
-                description = "topic or broker id")
+                description = "topic name, broker id or group id")
         private String name;
 
         @Option(
                 names = {"-a", "--all"},
-                description = "those that have their default as well")
+                description = "include settings that have their default value")
         private boolean all;
 
         @Override
@@ -92,7 +93,7 @@ final class ConfigsCommand extends CommandGroup {
         }
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var resource = resource();
             Collection<ConfigEntry> entries;
             try {
@@ -115,7 +116,7 @@ final class ConfigsCommand extends CommandGroup {
                                     entry.isSensitive() ? "(hidden)" : entry.value(),
                                     source(entry.source()),
                                     entry.isReadOnly()));
-            print(table, "Every setting has its default; --all shows them.");
+            print(table, "All settings have their default values; use --all to show them.");
         }
 
         private static String source(ConfigEntry.ConfigSource source) {
@@ -136,7 +137,7 @@ final class ConfigsCommand extends CommandGroup {
     @Command(
             name = "set",
             description = {
-                "Sets settings, at once and without a restart.",
+                "Change settings dynamically, without a restart.",
                 "moldau configs set topic orders retention.ms=60000",
                 "moldau configs set brokers log.retention.ms=86400000"
             })
@@ -150,17 +151,17 @@ final class ConfigsCommand extends CommandGroup {
         }
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var settings = new LinkedHashMap<String, String>();
             for (var entry : rest.subList(isAllBrokers() ? 0 : 1, rest.size())) {
                 int equals = entry.indexOf('=');
                 if (equals < 1) {
-                    throw CliException.usage("%s is no KEY=VALUE.".formatted(entry));
+                    throw CliException.usage("%s is not of the form KEY=VALUE.".formatted(entry));
                 }
                 settings.put(entry.substring(0, equals), entry.substring(equals + 1));
             }
             if (settings.isEmpty()) {
-                throw CliException.usage("Say what to set, as in retention.ms=60000.");
+                throw CliException.usage("Specify at least one setting, such as retention.ms=60000.");
             }
             resource();
             change(admin, ConfigChanges.of(settings, List.of()));
@@ -169,7 +170,7 @@ final class ConfigsCommand extends CommandGroup {
 
     @Command(
             name = "delete",
-            description = "Deletes settings, so that the value below holds again.")
+            description = "Delete dynamic settings, so that the inherited or default values apply.")
     static final class DeleteConfigs extends OfResource {
         @Parameters(index = "1..*", arity = "1..*", paramLabel = "[NAME] KEY…")
         private List<String> rest;
@@ -180,10 +181,10 @@ final class ConfigsCommand extends CommandGroup {
         }
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var names = rest.subList(isAllBrokers() ? 0 : 1, rest.size());
             if (names.isEmpty()) {
-                throw CliException.usage("Say what to delete, as in retention.ms.");
+                throw CliException.usage("Specify at least one setting to delete, such as retention.ms.");
             }
             change(admin, ConfigChanges.of(Map.of(), names));
         }

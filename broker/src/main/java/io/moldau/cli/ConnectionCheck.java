@@ -29,7 +29,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out before a client is created whether its security settings match the listener.
+/// Checks that a client's security settings match the listener before the client is created.
 ///
 /// A listener closes the connection of a client with the wrong security protocol, and Kafka's
 /// clients treat that as a broker that is down. With matching settings the check costs one request;
@@ -79,7 +79,8 @@ final class ConnectionCheck {
             } catch (UnreachableException failed) {
                 unreachable = failed.getMessage();
             } catch (SocketTimeoutException slow) {
-                // A plaintext listener may also wait for the rest of what it takes for a request.
+                // A plaintext listener may read the TLS handshake as the start of a request and
+                // wait.
                 if (tls == null || !isPlaintext(address)) {
                     return;
                 }
@@ -91,7 +92,7 @@ final class ConnectionCheck {
         throw CliException.failure(
                 mismatch != null
                         ? mismatch
-                        : "No broker answers at %s (%s): is it running? Start one with: moldau start"
+                        : "Cannot connect to a broker at %s (%s). If none is running, start one with: moldau start"
                                 .formatted(bootstrap, unreachable));
     }
 
@@ -203,7 +204,7 @@ final class ConnectionCheck {
         return new ApiVersionsRequest.Builder().build((short) 0);
     }
 
-    /// For no topics. A SASL listener closes the connection instead of responding.
+    /// Requests no topics. A SASL listener closes the connection instead of responding.
     private static AbstractRequest metadata() {
         return new MetadataRequest(
                 new MetadataRequestData().setTopics(List.of()), METADATA_VERSION);

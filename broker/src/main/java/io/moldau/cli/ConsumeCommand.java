@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "consume",
         description = {
-            "Prints records, from the beginning unless told otherwise.",
+            "Print the records of a topic, by default from the beginning.",
             "moldau consume greetings -f '%%t/%%p@%%o %%k=%%s\\n' -e"
         })
 final class ConsumeCommand extends MoldauCommand {
@@ -33,40 +33,40 @@ final class ConsumeCommand extends MoldauCommand {
 
     @Mixin private ClientOptions client;
 
-    @Parameters(paramLabel = "TOPIC", description = "where from")
+    @Parameters(paramLabel = "TOPIC", description = "topic to consume")
     private String topic;
 
     @Option(
             names = {"-f", "--record-format"},
             paramLabel = "TEXT",
             description = {
-                "how a record is printed; the default is %%s\\n.",
+                "format of a record (default: %%s\\n).",
                 "%%t topic, %%p partition, %%o offset, %%k key, %%s value, %%h headers,",
-                "%%K %%S %%R lengths, %%T time stamp, \\n \\r \\t \\0 \\xHH"
+                "%%K %%S %%R lengths, %%T timestamp, \\n \\r \\t \\0 \\xHH"
             })
     private String format;
 
     @Option(
             names = {"-o", "--offset"},
             paramLabel = "WHERE",
-            description = "beginning, end, an offset, -N from the end, @TIME")
+            description = "start position: beginning, end, an offset, -N from the end, or @TIME")
     private String where;
 
     @Option(
             names = {"-c", "--count"},
             paramLabel = "N",
-            description = "stop after so many records")
+            description = "exit after N records")
     private long count = Long.MAX_VALUE;
 
     @Option(
             names = {"-e", "--exit"},
-            description = "stop at what is the end now")
+            description = "exit at the current end offsets")
     private boolean exitAtEnd;
 
     @Option(
             names = {"-G", "--group"},
             paramLabel = "GROUP",
-            description = "as a member of this group, from where it was")
+            description = "join this consumer group and resume from its committed offsets")
     private String group;
 
     @Option(
@@ -85,11 +85,10 @@ final class ConsumeCommand extends MoldauCommand {
     private final ConsumerShutdown shutdown = new ConsumerShutdown();
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         if (group != null && (where != null || !onlyPartitions.isEmpty())) {
             throw CliException.usage(
-                    "A group decides by itself where to read; leave --offset and --partition out, "
-                            + "or move it with: moldau groups reset-offsets");
+                    "--group cannot be combined with --offset or --partition. To change the group's offsets, use: moldau groups reset-offsets");
         }
         if (format != null && outputFormat == AdminCommand.Format.JSON) {
             throw CliException.usage("Use either --record-format or --format json.");
@@ -108,7 +107,7 @@ final class ConsumeCommand extends MoldauCommand {
                 group != null
                         || (properties.containsKey("group.id")
                                 && !"false".equals(properties.get("enable.auto.commit")));
-        // The client's own commits would be of all that was fetched.
+        // Automatic commits would include records that were fetched but not printed.
         properties.put("enable.auto.commit", "false");
         client.requireListening(properties);
         try (shutdown;
@@ -182,7 +181,7 @@ final class ConsumeCommand extends MoldauCommand {
             }
         }
         if (progress != null) {
-            progress.onCaughtUp(out.written()); // To look for the end may have told a place.
+            progress.onCaughtUp(out.written()); // The check for the end offsets may have resolved a position.
         }
     }
 
@@ -190,14 +189,14 @@ final class ConsumeCommand extends MoldauCommand {
         var infos = consumer.partitionsFor(topic);
         if (infos == null || infos.isEmpty()) {
             throw CliException.failure(
-                    "There is no topic %s; make one with: moldau topics create %s"
+                    "There is no topic %s; create it with: moldau topics create %s"
                             .formatted(topic, topic));
         }
         var all = infos.stream().map(info -> info.partition()).toList();
         for (var number : onlyPartitions) {
             if (!all.contains(number)) {
                 throw CliException.failure(
-                        "Topic %s has no partition %s; it has %s."
+                        "Topic %s has no partition %s; its partition count is %s."
                                 .formatted(topic, number, all.size()));
             }
         }
@@ -234,7 +233,7 @@ final class ConsumeCommand extends MoldauCommand {
         }
     }
 
-    /// Records that came after the command began are not what `--exit` asks for.
+    /// With `--exit`, records that were appended after the command started are not printed.
     private static boolean isWanted(
             ConsumerRecord<byte[], byte[]> record, Map<TopicPartition, Long> ends) {
         return ends == null
@@ -250,7 +249,7 @@ final class ConsumeCommand extends MoldauCommand {
         }
         var mine = consumer.assignment();
         if (mine.isEmpty()) {
-            return false; // The group has not said yet what is ours.
+            return false; // The group has not assigned any partitions yet.
         }
         return mine.stream()
                 .allMatch(partition ->

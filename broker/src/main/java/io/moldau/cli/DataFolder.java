@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// Where data is kept if nobody says otherwise.
+/// The data directory that is used if none is configured.
 final class DataFolder {
     private DataFolder() {}
 

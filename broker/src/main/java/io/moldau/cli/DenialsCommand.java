@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "denials",
         description = {
-            "What clients were denied lately, on every node, the latest first.",
-            "Nodes tell it at their operator's ports (admin.listen)."
+            "List the recently denied requests of all nodes, newest first.",
+            "The data comes from the nodes' admin endpoints (admin.listen)."
         })
 final class DenialsCommand extends AdminCommand {
     private static final int TIME = 1;
@@ -24,8 +24,9 @@ final class DenialsCommand extends AdminCommand {
     private static final int RESOURCE = 8;
 
     @Override
-    void run(Admin admin) throws Exception {
-        // Nodes of one machine may name the same port, which one of them has: its lines count once.
+    protected void run(Admin admin) throws Exception {
+        // Nodes on one machine may configure the same admin port, which only one of them binds. The
+        // set drops the duplicate lines.
         var lines = new LinkedHashSet<String>();
         var refusals = new LinkedHashSet<String>();
         var nodes = admin.describeCluster().nodes().get();
@@ -42,7 +43,7 @@ final class DenialsCommand extends AdminCommand {
         refusals.forEach(refusal -> session().err().println("moldau: " + refusal));
         var rows = new ArrayList<List<String>>();
         lines.stream()
-                .skip(1) // The names of the fields.
+                .skip(1) // The header line.
                 .forEach(line -> rows.add(List.of(line.split("\t", -1))));
         rows.sort(
                 Comparator.comparing((List<String> row) -> Long.valueOf(row.get(TIME))).reversed());
@@ -70,7 +71,7 @@ final class DenialsCommand extends AdminCommand {
             cells.set(RESOURCE, AclOptions.word(ResourceType.valueOf(row.get(RESOURCE))));
             table.row(cells.toArray());
         }
-        print(table, "Nothing was denied since the nodes were started.");
+        print(table, "No requests were denied since the nodes started.");
     }
 
     private static String ago(long ms) {

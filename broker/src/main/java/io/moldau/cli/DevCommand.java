@@ -21,12 +21,12 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Several nodes on this machine, each a process of its own, as one command in the foreground.
+/// `moldau dev`: runs a local cluster in the foreground, with one process for each node.
 @Command(
         name = "dev",
         description = {
-            "Starts a cluster on this machine, one process a node, until it is told to stop.",
-            "Node 1 serves clients on the port given, node 2 on the next, and so on."
+            "Run a cluster on this machine, with one process per node, until Ctrl-C or SIGTERM.",
+            "Node 1 listens for clients on --port, node 2 on the next port, and so on."
         })
 final class DevCommand extends MoldauCommand {
     private static final int NODES_MAX = 9;
@@ -40,26 +40,26 @@ final class DevCommand extends MoldauCommand {
             names = {"-n", "--nodes"},
             paramLabel = "COUNT",
             defaultValue = "3",
-            description = "how many nodes; 3 if not given")
+            description = "number of nodes (default: 3)")
     private int count;
 
     @Option(
             names = {"-d", "--data"},
             paramLabel = "DIR",
-            description = "holds a folder for each node")
+            description = "parent of the nodes' data directories")
     private Path data;
 
     @Option(
             names = {"-p", "--port"},
             paramLabel = "PORT",
             defaultValue = "9092",
-            description = "the first node's port for clients; 9092 if not given")
+            description = "client port of the first node (default: 9092)")
     private int port;
 
     @Option(
             names = "--override",
             paramLabel = "KEY=VALUE",
-            description = "one setting, for every node")
+            description = "setting for all nodes")
     private final Map<String, String> overrides = new LinkedHashMap<>();
 
     private final List<DevNode> nodes = new ArrayList<>();
@@ -67,7 +67,7 @@ final class DevCommand extends MoldauCommand {
     private final Instant begin = Instant.now();
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         check();
         adminPorts = adminPorts(count);
         var ended = new LinkedBlockingQueue<DevNode>();
@@ -91,11 +91,11 @@ final class DevCommand extends MoldauCommand {
     private void check() throws IOException {
         if (count < 1 || count > NODES_MAX) {
             throw CliException.usage(
-                    "-n %s cannot be: 1 to %s nodes run on one machine."
+                    "Invalid value -n %s: the number of nodes must be between 1 and %s."
                             .formatted(count, NODES_MAX));
         }
         if (port < 1 || port > PORT_MAX) {
-            throw CliException.usage("--port %s cannot be.".formatted(port));
+            throw CliException.usage("--port %s is out of range.".formatted(port));
         }
         for (int id = 1; id <= count; id++) {
             requireFree(clientPort(id));
@@ -122,8 +122,8 @@ final class DevCommand extends MoldauCommand {
         }
     }
 
-    /// The operator's ports follow each other where they can; another node of this machine may have
-    /// the first.
+    /// Returns the first free ports from the default admin port on. Another node on this machine
+    /// may already use the default.
     private static List<Integer> adminPorts(int count) throws IOException {
         var ports = new ArrayList<Integer>();
         for (int candidate = FIRST_ADMIN_PORT; ports.size() < count; candidate++) {
@@ -172,7 +172,7 @@ final class DevCommand extends MoldauCommand {
                 : data.toAbsolutePath().normalize();
     }
 
-    /// @return false when a node ended first
+    /// @return false if a node exited before all were ready
     private boolean awaitServing(BlockingQueue<DevNode> ended) throws InterruptedException {
         while (!nodes.stream().allMatch(DevNode::serves)) {
             if (!ended.isEmpty()) {
@@ -188,7 +188,7 @@ final class DevCommand extends MoldauCommand {
                 nodes.stream()
                         .filter(node -> !node.isAlive())
                         .map(node ->
-                                "node %s ended with status %s".formatted(node.id(), node.status()))
+                                "node %s exited with status %s".formatted(node.id(), node.status()))
                         .collect(Collectors.joining(", "));
         return CliException.failure(
                 "%s; the others were stopped."
@@ -219,7 +219,7 @@ final class DevCommand extends MoldauCommand {
         line(lines, "consume", "moldau consume greetings -b " + last);
         line(lines, "nodes", "moldau nodes list -b " + first);
         line(lines, "health", "curl 127.0.0.1:%s/safe-to-stop".formatted(adminPorts.getFirst()));
-        lines.add("  Ctrl-C stops all of them.");
+        lines.add("  Ctrl-C stops all nodes.");
         return String.join("\n", lines);
     }
 
@@ -239,7 +239,8 @@ final class DevCommand extends MoldauCommand {
         nodes.forEach(DevNode::awaitEnd);
     }
 
-    /// The JVM would end with 128 plus the signal, however well all stopped: hence `halt`.
+    /// Uses `halt`, because the JVM would exit with 128 plus the signal number even after a clean
+    /// shutdown.
     private void stopOnSignal() {
         boolean allAlive = nodes.stream().allMatch(DevNode::isAlive);
         stopAll();

@@ -11,23 +11,25 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// One node of a development cluster: a process, and its lines of output under its name.
+/// One node of a development cluster: a child process whose output lines are prefixed with the node
+/// id.
 final class DevNode {
     private static final long STOP_TIMEOUT_S = 60;
 
-    /// The event with which a node says that it is up, whatever the format of its log.
+    /// The log message of a node that is ready, in both log formats.
     private static final String SERVING = "serving";
 
     private static final String LOG_LEVEL = "MOLDAU_LOG_LEVEL";
     private static final String HEAP_OPTIONS = "KAFKA_HEAP_OPTS";
 
-    /// Several brokers share the machine with whatever is being developed.
+    /// Several brokers share the machine with the application under development.
     private static final String SMALL_HEAP = "-Xms24m -Xmx512m";
 
     private static final String JVM_OPTIONS = "MOLDAU_JVM_OPTS";
 
-    /// All nodes start at once, and half of what that takes is the compilers' work: here they wait
-    /// until a method has proved to be worth it, rather than compile what was hot in another run.
+    /// All nodes start at once, and JIT compilation takes half of that time. These options raise
+    /// the compile thresholds and disable the eager compilation of methods that were hot in the AOT
+    /// training run.
     private static final String COMPILE_LATER =
             String.join(
                     " ",
@@ -48,7 +50,7 @@ final class DevNode {
         this.process = process;
     }
 
-    /// @param main of the command line
+    /// @param main the main class of the command line
     static DevNode start(int id, Class<?> main, List<String> arguments, Consumer<String> output) {
         var line = new ArrayList<>(moldau(main));
         line.addAll(arguments);
@@ -59,7 +61,7 @@ final class DevNode {
         builder.environment().putIfAbsent(HEAP_OPTIONS, SMALL_HEAP);
         builder.environment()
                 .merge(JVM_OPTIONS, COMPILE_LATER, (theirs, ours) -> ours + " " + theirs);
-        // However little is to be logged, that a node serves is.
+        // The readiness message must be logged at any configured log level.
         builder.environment()
                 .computeIfPresent(LOG_LEVEL, (_, levels) -> levels + ",io.moldau.cli=info");
         try {
@@ -67,11 +69,11 @@ final class DevNode {
             Thread.ofVirtual().name("output-" + id).start(() -> node.copyTo(output));
             return node;
         } catch (IOException failed) {
-            throw new UncheckedIOException("node " + id + " cannot be started", failed);
+            throw new UncheckedIOException("node " + id + " could not be started", failed);
         }
     }
 
-    /// How this process was started, up to the command.
+    /// Returns the command line that started this process, without the arguments.
     private static List<String> moldau(Class<?> main) {
         var executable = System.getProperty("moldau.executable");
         if (executable != null) {
@@ -97,11 +99,11 @@ final class DevNode {
                         serves |= line.contains(SERVING);
                     });
         } catch (IOException | UncheckedIOException cut) {
-            output.accept("node %s | output ends: %s".formatted(id, cut.getMessage()));
+            output.accept("node %s | cannot read the output: %s".formatted(id, cut.getMessage()));
         }
     }
 
-    /// Whether it has said that it serves.
+    /// Returns true once the node has logged that it is ready.
     boolean serves() {
         return serves;
     }
@@ -123,7 +125,7 @@ final class DevNode {
     }
 
     void askToStop() {
-        // Not the process's own method: that would cut its output, and its last words with it.
+        // Process.destroy would close the output stream and lose the last log lines.
         process.toHandle().destroy();
     }
 

@@ -9,13 +9,13 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the nodes say of their disks, in a word or two each.
+/// Summarizes the state of each node's log directories for `moldau nodes list`.
 final class DiskStates {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskStates.class);
 
     private DiskStates() {}
 
-    /// @param nodeIds of nodes that are alive
+    /// @param nodeIds the ids of live nodes
     static Map<Integer, String> ask(Admin admin, Collection<Integer> nodeIds)
             throws InterruptedException {
         var answers = admin.describeLogDirs(nodeIds).descriptions();
@@ -24,7 +24,7 @@ final class DiskStates {
             try {
                 states.put(answer.getKey(), of(answer.getValue().get().values()));
             } catch (ExecutionException silent) {
-                LOGGER.atDebug().setCause(silent).log("disks unknown");
+                LOGGER.atDebug().setCause(silent).log("DescribeLogDirs request failed");
             }
         }
         return states;

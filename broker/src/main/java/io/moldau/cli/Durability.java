@@ -1,23 +1,23 @@
 package io.moldau.cli;
 
-/// What an acknowledgement is worth, in one line.
+/// Describes in one line how durable an acknowledged record is.
 final class Durability {
     private static final long NEVER = Long.MAX_VALUE;
 
     private Durability() {}
 
-    /// @param flushMessages `flush.messages`, or what it falls back to
-    /// @param flushMs `flush.ms`, likewise
+    /// @param flushMessages the effective value of `flush.messages`
+    /// @param flushMs the effective value of `flush.ms`
     static String of(long flushMessages, long flushMs) {
         if (flushMessages == 1) {
-            return "acknowledged once on the disk";
+            return "acknowledged after a flush to disk";
         }
-        var text = new StringBuilder("acknowledged once in the page cache");
+        var text = new StringBuilder("acknowledged when in the page cache");
         if (flushMessages != NEVER) {
             text.append(", flushed every %s records".formatted(flushMessages));
         }
         if (flushMs != NEVER) {
-            text.append(", on the disk within %s ms".formatted(flushMs));
+            text.append(", flushed within %s ms".formatted(flushMs));
         }
         return text.toString();
     }

@@ -1,8 +1,8 @@
 package io.moldau.cli;
 
-/// What the process's exit status says; README.md lists the same numbers.
+/// The exit statuses of the process. README.md lists the same values.
 ///
-/// A node that could not start or go on exits with the code of its
+/// A node that fails to start or to keep running exits with the code of its
 /// [reason][io.moldau.broker.app.ExitReason].
 final class ExitStatus {
     static final int OK = 0;
@@ -10,7 +10,7 @@ final class ExitStatus {
     static final int USAGE = 2;
     static final int BAD_SETTING = 3;
 
-    /// A broken [invariant][io.moldau.env.Invariant].
+    /// An [invariant][io.moldau.env.Invariant] was violated.
     static final int MISTAKE = 8;
 
     private ExitStatus() {}

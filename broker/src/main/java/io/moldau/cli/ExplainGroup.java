@@ -20,10 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = {
-            "Why a group rebalanced: who came and went and why, how long its members stood still,"
-                    + " which partitions moved, and which setting to change.",
-            "Kafka's protocol has no place for that: the operator's port (admin.listen) of the"
-                    + " group's coordinator is asked, which remembers the last hundred times."
+            "Explain a group's rebalances: which members joined or left and why, how long consumption paused, which partitions moved, and which setting to change.",
+            "The data comes from the admin endpoint (admin.listen) of the group's coordinator, which keeps the last 100 rebalances."
         })
 final class ExplainGroup extends AdminCommand {
     private static final DateTimeFormatter TIME =
@@ -33,18 +31,18 @@ final class ExplainGroup extends AdminCommand {
     private static final List<String> NUMBERS =
             List.of("node", "atMs", "epoch", "members", "stoodStillMs", "movedCount", "moreCauses");
 
-    /// How often the coordinator is asked for more.
+    /// The interval at which `--follow` polls the coordinator.
     private static final long FOLLOW_MS = 1_000;
 
-    @Parameters(paramLabel = "GROUP", description = "its name")
+    @Parameters(paramLabel = "GROUP", description = "group id")
     private String group;
 
     @Option(
             names = "--follow",
-            description = "go on telling, until Ctrl-C; JSON has a line each time")
+            description = "print new rebalances until Ctrl-C; with JSON, one object per line")
     private boolean follow;
 
-    /// The causes of one time, each with all that is said of that time.
+    /// One rebalance, as one row for each reason. Every row repeats the fields of the rebalance.
     private record Episode(List<Map<String, String>> causes) {
         String get(String field) {
             return causes.getFirst().get(field);
@@ -56,7 +54,7 @@ final class ExplainGroup extends AdminCommand {
     }
 
     @Override
-    void run(Admin admin) throws Exception {
+    protected void run(Admin admin) throws Exception {
         var node = coordinator(admin);
         var episodes = story(admin, node);
         if (follow) {
@@ -90,8 +88,8 @@ final class ExplainGroup extends AdminCommand {
         }
     }
 
-    /// What has befallen the group since. Nothing while its coordinator changes: the next one tells
-    /// of that.
+    /// Returns the rebalances after `toldMs`. The result is empty while the coordinator changes;
+    /// the new coordinator reports the change.
     private List<Episode> later(Admin admin, long toldMs) throws Exception {
         try {
             return story(admin, coordinator(admin)).stream()
@@ -108,7 +106,7 @@ final class ExplainGroup extends AdminCommand {
         for (var episode : episodes) {
             if (episode.number("node") != node.id()) {
                 throw CliException.failure(
-                        "Node %s has no operator's port: node %s has taken it. Set admin.listen on each node of a machine."
+                        "Node %s has no admin endpoint: node %s uses its port. Set a different admin.listen for each node on a machine."
                                 .formatted(node.id(), episode.get("node")));
             }
         }
@@ -167,7 +165,7 @@ final class ExplainGroup extends AdminCommand {
     private void tell(List<Episode> episodes, Node node) {
         if (episodes.isEmpty()) {
             done(
-                    "Nothing has befallen group %s since node %s coordinates it."
+                    "Group %s has not rebalanced since node %s became its coordinator."
                             .formatted(group, node.id()));
             return;
         }
@@ -188,7 +186,7 @@ final class ExplainGroup extends AdminCommand {
         }
         if (!advice.isEmpty()) {
             done("");
-            done(session().bold("What can be changed"));
+            done(session().bold("Suggested changes"));
             advice.forEach((what, times) ->
                     done("  %s: %s".formatted(times == 1 ? "once" : times + " times", what)));
         }
@@ -200,7 +198,7 @@ final class ExplainGroup extends AdminCommand {
         long stoodStillMs = episode.number("stoodStillMs");
         var line = new StringBuilder(TIME.format(Instant.ofEpochMilli(episode.number("atMs"))));
         line.append("  epoch ").append(episode.get("epoch")).append(", ");
-        line.append(members == 0 ? "nobody left" : counted(members, "member"));
+        line.append(members == 0 ? "no members" : counted(members, "member"));
         if (moved > 0) {
             line.append(", ").append(counted(moved, "partition")).append(" moved (");
             line.append(episode.get("moved").replace(" ", ", "));
@@ -209,8 +207,8 @@ final class ExplainGroup extends AdminCommand {
         if (members > 0) {
             line.append(
                     stoodStillMs == 0
-                            ? ", nobody stood still"
-                            : ", all stood still for %s ms".formatted(stoodStillMs));
+                            ? ", no pause"
+                            : ", all members paused for %s ms".formatted(stoodStillMs));
         }
         return line.toString();
     }

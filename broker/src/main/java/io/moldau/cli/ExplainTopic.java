@@ -23,10 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = {
-            "What will become of a topic's segments: what is deleted or compacted, when, and why not"
-                    + " yet. And which transactions keep readers of committed records waiting.",
-            "Kafka's protocol has no place for segments: the nodes' operator's ports (admin.listen)"
-                    + " are asked."
+            "Explain when each segment of a topic will be deleted or compacted and why, and which open transactions block read_committed consumers.",
+            "The segment data comes from the nodes' admin endpoints (admin.listen)."
         })
 final class ExplainTopic extends AdminCommand {
     private static final List<String> NUMBERS =
@@ -41,27 +39,27 @@ final class ExplainTopic extends AdminCommand {
                     "ageMs",
                     "dueMs");
 
-    @Parameters(paramLabel = "TOPIC", description = "its name")
+    @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic;
 
     @Option(
             names = {"-p", "--partition"},
             paramLabel = "N",
-            description = "of these partitions only")
+            description = "only this partition; repeatable")
     private final List<Integer> only = new ArrayList<>();
 
-    @Option(names = "--replicas", description = "every replica's segments, not the leader's alone")
+    @Option(names = "--replicas", description = "show the segments of all replicas, not only the leader's")
     private boolean replicas;
 
     @Option(
             names = "--admin",
             split = ",",
             paramLabel = "HOST:PORT,…",
-            description = "operator's ports to ask instead of those that the nodes name")
+            description = "admin endpoints to query instead of those in the nodes' settings")
     private final List<String> ports = new ArrayList<>();
 
     @Override
-    void run(Admin admin) throws Exception {
+    protected void run(Admin admin) throws Exception {
         var rows = new ArrayList<Map<String, Object>>();
         var refusals = new ArrayList<CliException>();
         var path = "/segments?topic=" + URLEncoder.encode(topic, StandardCharsets.UTF_8);
@@ -94,15 +92,15 @@ final class ExplainTopic extends AdminCommand {
         List<String> lines() throws Exception;
     }
 
-    /// Where to ask.
+    /// An admin endpoint to query.
     ///
-    /// @param node who should answer; null for whoever does
+    /// @param node the node that is expected to respond; null to accept any node
     private record Source(@Nullable Node node, Page page) {
         void check(List<Map<String, Object>> rows) {
             for (var row : rows) {
                 if (node != null && intOf(row, "node") != node.id()) {
                     throw CliException.failure(
-                            "Node %s has no operator's port: node %s has taken it. Set admin.listen on each node of a machine."
+                            "Node %s has no admin endpoint: node %s uses its port. Set a different admin.listen for each node on a machine."
                                     .formatted(node.id(), intOf(row, "node")));
                 }
             }
@@ -200,7 +198,8 @@ final class ExplainTopic extends AdminCommand {
         }
     }
 
-    /// What goes is red if it goes at the next check, what stays is dim.
+    /// Colors a row by the segment's next action: red if the next check deletes it, yellow if it is
+    /// due for compaction, green if it will be rolled, and dim if it is retained.
     private String dressed(Map<String, Object> row, String line) {
         boolean dueNow =
                 row.get("dueMs") != null && (Long) row.get("dueMs") <= System.currentTimeMillis();

@@ -1,10 +1,10 @@
 package io.moldau.cli;
 
-/// A command that another module brings with it; found by [java.util.ServiceLoader].
+/// A command that another module contributes through [java.util.ServiceLoader].
 public interface ExtraCommand {
-    /// The word behind `moldau`.
+    /// Returns the name of the subcommand.
     String name();
 
-    /// An object that picocli runs.
+    /// Returns the picocli command object.
     Object command();
 }

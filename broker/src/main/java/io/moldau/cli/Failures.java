@@ -12,7 +12,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/// Turns whatever was thrown into a sentence and an exit status.
+/// Maps exceptions to a one-line message and an exit status.
 final class Failures {
     private Failures() {}
 
@@ -23,13 +23,13 @@ final class Failures {
                     CliException.failure("Interrupted.");
             case TimeoutException late ->
                     CliException.failure(
-                            "The broker did not answer in time (%s)."
+                            "The request to the broker timed out (%s)."
                                     .formatted(withoutStop(late.getMessage())));
             case UnknownTopicOrPartitionException _ ->
                     CliException.failure("There is no such topic or partition.");
             case UnsupportedVersionException unsupported ->
                     CliException.failure(
-                            "The broker does not serve what this command needs (%s)."
+                            "The broker does not support a request that this command needs (%s)."
                                     .formatted(withoutStop(unsupported.getMessage())));
             case IllegalSaslStateException unexpected ->
                     CliException.failure(
@@ -40,7 +40,7 @@ final class Failures {
                             "The TLS handshake failed: " + sentence(rootCause(failed)));
             case AuthenticationException refused ->
                     CliException.failure(
-                            "The broker refused the login (%s)."
+                            "Authentication failed (%s)."
                                     .formatted(withoutStop(refused.getMessage())));
             case KafkaException refused -> CliException.failure(sentence(refused));
             case UncheckedIOException io -> CliException.failure(sentence(io.getCause()));
@@ -50,14 +50,15 @@ final class Failures {
         };
     }
 
-    /// What a person is told of a failure that is about one topic.
+    /// Replaces an unknown-topic error with one that names the topic, and returns other failures
+    /// unchanged.
     static Exception ofTopic(String topic, Exception failure) {
         return unwrapped(failure) instanceof UnknownTopicOrPartitionException
                 ? CliException.failure("There is no topic %s.".formatted(topic))
                 : failure;
     }
 
-    /// The innermost exception that says something of its own.
+    /// Removes the wrapper exceptions, which add no information.
     static Throwable unwrapped(Throwable failure) {
         Throwable inner = failure;
         while (inner.getCause() != null

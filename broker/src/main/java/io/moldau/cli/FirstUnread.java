@@ -10,27 +10,27 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// Looks at the first record that a group has yet to read of each partition: offsets alone do not
-/// tell how old it is, nor that there is one at all. A transaction's marker has an offset too, and
-/// so has what compaction took away.
+/// Fetches the first record that a group has not consumed in each partition. Offsets alone show
+/// neither its age nor whether it exists: transaction markers and records removed by compaction
+/// also occupy offsets.
 final class FirstUnread {
-    /// One batch of each partition will do.
+    /// One batch per partition is sufficient.
     static final Map<String, ?> SETTINGS =
             Map.of("max.partition.fetch.bytes", 1, "auto.offset.reset", "none");
 
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /// What there is to know of a partition.
+    /// The first unread record of a partition.
     ///
-    /// @param offset of the first record; the partition's end when there is none
-    /// @param timestampMs of the first record; -1 when there is none
+    /// @param offset its offset, or the log end offset if there is none
+    /// @param timestampMs its timestamp, or -1 if there is none
     record Found(long offset, long timestampMs) {
         long lag(long end) {
             return Math.max(0, end - offset);
         }
 
-        /// 0 when there is none.
+        /// Returns 0 if there is no unread record.
         long ageSeconds(long nowMs) {
             return timestampMs < 0
                     ? 0
@@ -40,11 +40,11 @@ final class FirstUnread {
 
     private FirstUnread() {}
 
-    /// Whoever may not read, or finds nobody who answers in time, is told less than all.
+    /// Omits the partitions that the principal may not read or whose fetch times out.
     ///
-    /// @param settings of a consumer; it joins no group
-    /// @param from where to look
-    /// @param ends of the same partitions
+    /// @param settings consumer settings; the consumer joins no group
+    /// @param from the offset to fetch from, by partition
+    /// @param ends the log end offsets of the same partitions
     static Map<TopicPartition, Found> of(
             Properties settings, Map<TopicPartition, Long> from, Map<TopicPartition, Long> ends) {
         var found = new HashMap<TopicPartition, Found>();
@@ -69,7 +69,7 @@ final class FirstUnread {
                 open.keySet().removeAll(found.keySet());
             }
         } catch (KafkaException _) {
-            return found; // It is about the age; the rest is known without.
+            return found; // The caller can still compute the lag from the offsets.
         }
         return found;
     }

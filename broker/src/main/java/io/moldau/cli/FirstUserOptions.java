@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import picocli.CommandLine.Option;
 
-/// Users that are there as soon as the broker is. One who is there already stays as is, so that
-/// every start may name them.
+/// The options for users that are created at startup. An existing user is left unchanged, so the
+/// options can be passed at every start.
 final class FirstUserOptions {
     private static final String PASSWORD_FILE = "--admin-password-file";
     private static final String PASSWORD = "MOLDAU_ADMIN_PASSWORD";
@@ -26,8 +26,7 @@ final class FirstUserOptions {
             names = "--admin-user",
             paramLabel = "NAME",
             description = {
-                "a user who may do everything, made at the first start; the password is asked for,"
-                        + " or comes from",
+                "admin user, created at the first start, that bypasses ACLs; the password is prompted for or read from",
                 PASSWORD_FILE + " or " + PASSWORD
             })
     private String admin;
@@ -35,15 +34,14 @@ final class FirstUserOptions {
     @Option(
             names = PASSWORD_FILE,
             paramLabel = "FILE",
-            description = "its first line is the password of --admin-user")
+            description = "file whose first line is the password of --admin-user")
     private Path passwordFile;
 
     @Option(
             names = "--add-scram",
             paramLabel = "MECHANISM=[name=…,password=…]",
             description = {
-                "a user as kafka-storage.sh format makes one, made at the first start; everybody on"
-                        + " this machine",
+                "SCRAM user to create at the first start, as with kafka-storage.sh format; all users of this machine",
                 "can read the command line"
             })
     private final List<String> scram = new ArrayList<>();
@@ -90,7 +88,7 @@ final class FirstUserOptions {
         return new UserImage(name, Map.of(mechanism, credential), false);
     }
 
-    /// Without what was given: there is a password in it.
+    /// The message omits the argument, which contains a password.
     private static CliException notUnderstood() {
         return CliException.usage(
                 "--add-scram takes 'SCRAM-SHA-256=[name=alice,password=…,iterations=%s]', or SCRAM-SHA-512."
@@ -102,7 +100,7 @@ final class FirstUserOptions {
         if (iterations < SaltedCredential.ITERATIONS_MIN
                 || iterations > SaltedCredential.ITERATIONS_MAX) {
             throw CliException.usage(
-                    "The iterations of a SCRAM credential must be %s to %s."
+                    "The iterations of a SCRAM credential must be between %s and %s."
                             .formatted(
                                     SaltedCredential.ITERATIONS_MIN,
                                     SaltedCredential.ITERATIONS_MAX));

@@ -10,40 +10,40 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "generate",
-        description = "Prints files that make Prometheus and Grafana watch a cluster.",
+        description = "Generate Prometheus and Grafana configuration for monitoring a cluster.",
         subcommands = {
             GenerateCommand.Grafana.class,
             GenerateCommand.Prometheus.class,
             GenerateCommand.Alerts.class
         })
 final class GenerateCommand extends CommandGroup {
-    /// A file as it lies beside this class.
+    /// Reads a template from the class path.
     static String file(String name) throws IOException {
-        try (var file = GenerateCommand.class.getResourceAsStream("generate/" + name)) {
+        try (var file = GenerateCommand.class.getResourceAsStream("/io/moldau/cli/generate/" + name)) {
             return new String(
                     Objects.requireNonNull(file, name).readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
-    @Command(name = "grafana", description = "A board, to be imported into Grafana.")
+    @Command(name = "grafana", description = "Print a Grafana dashboard.")
     static final class Grafana extends MoldauCommand {
         @Override
-        int run() throws IOException {
+        protected int run() throws IOException {
             session().out().print(file("grafana.json"));
             return ExitStatus.OK;
         }
     }
 
-    @Command(name = "prometheus", description = "Settings with which Prometheus scrapes the nodes.")
+    @Command(name = "prometheus", description = "Print a Prometheus configuration that scrapes the nodes.")
     static final class Prometheus extends MoldauCommand {
         @Parameters(
                 paramLabel = "HOST:PORT",
                 defaultValue = "localhost:9644",
-                description = "the nodes' admin.listen, as Prometheus reaches them")
+                description = "the nodes' admin endpoints (admin.listen), as Prometheus reaches them")
         private List<String> nodes;
 
         @Override
-        int run() throws IOException {
+        protected int run() throws IOException {
             var targets =
                     nodes.stream()
                             .map(node -> OperatorPorts.parse(node).toString())
@@ -53,10 +53,10 @@ final class GenerateCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "alerts", description = "Rules that tell when somebody should look.")
+    @Command(name = "alerts", description = "Print Prometheus alerting rules.")
     static final class Alerts extends MoldauCommand {
         @Override
-        int run() throws IOException {
+        protected int run() throws IOException {
             session().out().print(file("alerts.yml"));
             return ExitStatus.OK;
         }

@@ -13,21 +13,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Where a group's offsets were: the last hour to the minute, the last week to some hours, and"
-                    + " where its members were when the last of them left.",
-            "reset-offsets --to takes one of these places back. A deleted group has its places still."
+            "Show a group's offset history: an entry per minute for the last hour, an entry every few hours for the last week, and the offsets when the last member left.",
+            "reset-offsets --to restores an entry. The history of a deleted group is retained."
         })
 final class GroupHistory extends AdminCommand {
-    @Parameters(paramLabel = "GROUP", description = "its name")
+    @Parameters(paramLabel = "GROUP", description = "group id")
     private String group;
 
-    @Option(names = "--partitions", description = "a row for each partition")
+    @Option(names = "--partitions", description = "print a row for each partition")
     private boolean eachPartition;
 
     @Override
-    void run(Admin admin) throws Exception {
+    protected void run(Admin admin) throws Exception {
         var past = OffsetsPast.of(admin, group);
-        var nothing = "Nobody remembers where group %s was.".formatted(group);
+        var nothing = "There is no offset history for group %s.".formatted(group);
         print(eachPartition ? partitions(past) : topics(past, present(admin)), nothing);
     }
 
@@ -57,7 +56,7 @@ final class GroupHistory extends AdminCommand {
         return present;
     }
 
-    /// How far the group has come since is what tells one place from another.
+    /// Shows how far the group has advanced since each entry, which helps to choose one.
     private static Table topics(OffsetsPast past, Map<TopicPartition, Long> present) {
         var table = new Table("place", "topic", "partitions", "readSince");
         past.places()

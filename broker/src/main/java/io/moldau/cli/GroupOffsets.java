@@ -16,14 +16,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out which offsets a group would move to.
+/// Looks up partitions and their offsets with the admin client, for lag and for offset resets.
 final class GroupOffsets {
     static final Comparator<TopicPartition> BY_NAME =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     private GroupOffsets() {}
 
-    /// The partitions that `TOPIC` or `TOPIC:0,2` names.
+    /// Returns the partitions selected by arguments of the form `TOPIC` or `TOPIC:0,2`.
     static Set<TopicPartition> selected(Admin admin, Collection<String> selections)
             throws Exception {
         var partitions = new TreeSet<>(BY_NAME);
@@ -51,19 +51,18 @@ final class GroupOffsets {
     private static int partition(String number) {
         if (!number.matches("\\d{1,9}")) {
             throw CliException.usage(
-                    "%s is no number of a partition; write TOPIC:0,1,2.".formatted(number));
+                    "%s is not a valid partition number; use TOPIC:0,1,2.".formatted(number));
         }
         return Integer.parseInt(number);
     }
 
-    /// The first offset of each partition that can be read; one that is gone is left out.
+    /// Returns the log start offset of each partition. Deleted partitions are omitted.
     static Map<TopicPartition, Long> starts(Admin admin, Collection<TopicPartition> partitions)
             throws Exception {
         return offsets(admin, partitions, OffsetSpec.earliest());
     }
 
-    /// How much a group has yet to read, without what was deleted meanwhile; null when that cannot
-    /// be said.
+    /// Returns the lag without records that were already deleted, or null if an offset is unknown.
     static @Nullable Long lag(
             @Nullable OffsetAndMetadata committed, @Nullable Long start, @Nullable Long end) {
         return committed == null || start == null || end == null
@@ -71,13 +70,13 @@ final class GroupOffsets {
                 : Math.max(0, end - Math.max(committed.offset(), start));
     }
 
-    /// The end of each partition; one that is gone is left out.
+    /// Returns the log end offset of each partition. Deleted partitions are omitted.
     static Map<TopicPartition, Long> ends(Admin admin, Collection<TopicPartition> partitions)
             throws Exception {
         return offsets(admin, partitions, OffsetSpec.latest());
     }
 
-    /// Where each partition's reader would go; never before the first record nor behind the last.
+    /// Resolves the target for each partition, clamped to the log start and end offsets.
     static SortedMap<TopicPartition, Long> resolved(
             Admin admin,
             Collection<TopicPartition> partitions,
@@ -113,7 +112,7 @@ final class GroupOffsets {
         return resolved;
     }
 
-    /// Places as they are, or as near to them as there are records still.
+    /// Clamps each offset to the log start and end offsets. Deleted partitions are omitted.
     static SortedMap<TopicPartition, Long> within(Admin admin, Map<TopicPartition, Long> places)
             throws Exception {
         var starts = starts(admin, places.keySet());

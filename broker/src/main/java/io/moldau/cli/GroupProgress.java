@@ -15,20 +15,21 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 
-/// What a group has seen of a topic: the records that were printed, however many were fetched.
-/// Where there was nothing to print, its place counts too: the next reader would otherwise begin at
-/// a later end, and a transaction's marker would be lag for ever.
+/// Tracks and commits the offsets of the records that were printed, as opposed to fetched.
+///
+/// The position is also committed if there was nothing to print. Otherwise the next consumer would
+/// start at a later log end offset, and a trailing transaction marker would count as lag forever.
 final class GroupProgress implements ConsumerRebalanceListener {
-    /// @param endsAt how many bytes of output there were with it
+    /// @param endsAt the size of the output in bytes, up to and including this record
     private record Printed(TopicPartition partition, OffsetAndMetadata next, long endsAt) {}
 
     private final Consumer<?, ?> consumer;
     private final Queue<Printed> uncommitted = new ArrayDeque<>();
 
-    /// How far each partition is noted, be it committed or not.
+    /// The latest tracked offset of each partition, committed or not.
     private final Map<TopicPartition, Long> noted = new HashMap<>();
 
-    /// The first record of each partition that was fetched and not printed.
+    /// The offset of the first record in each partition that was fetched but not printed.
     private final Map<TopicPartition, Long> withheld = new HashMap<>();
 
     GroupProgress(Consumer<?, ?> consumer) {
@@ -46,7 +47,8 @@ final class GroupProgress implements ConsumerRebalanceListener {
         withheld.putIfAbsent(partitionOf(record), record.offset());
     }
 
-    /// Each record that was fetched is printed or withheld, and the output has `endsAt` bytes.
+    /// Called when every fetched record has been printed or withheld, and the output has `endsAt`
+    /// bytes.
     void onCaughtUp(long endsAt) {
         for (var partition : consumer.assignment()) {
             placeIn(partition)
@@ -88,7 +90,7 @@ final class GroupProgress implements ConsumerRebalanceListener {
             try {
                 consumer.commitSync(offsets);
             } catch (WakeupException asked) {
-                consumer.commitSync(offsets); // One is asked to stop once, and then has the time.
+                consumer.commitSync(offsets); // The wakeup happens only once, so the retry completes.
                 throw asked;
             }
             uncommitted.removeIf(printed -> printed.endsAt <= bytes);
@@ -98,7 +100,7 @@ final class GroupProgress implements ConsumerRebalanceListener {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
 
-    /// Whoever has them now begins with what was not committed.
+    /// The new owner of the partitions resumes from the committed offsets.
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
         uncommitted.removeIf(printed -> partitions.contains(printed.partition));

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "groups",
-        description = "List, describe, explain, move back and delete consumer groups.",
+        description = "List, describe, explain and delete consumer groups, and reset their offsets.",
         subcommands = {
             GroupsCommand.ListGroups.class,
             GroupsCommand.DescribeGroups.class,
@@ -45,15 +45,15 @@ final class GroupsCommand extends CommandGroup {
             case GroupIdNotFoundException _ ->
                     CliException.failure("There is no group %s.".formatted(group));
             case GroupNotEmptyException _ ->
-                    CliException.failure("Group %s has members; stop them first.".formatted(group));
+                    CliException.failure("Group %s has active members; stop them first.".formatted(group));
             default -> failure;
         };
     }
 
-    @Command(name = "list", description = "All groups, with type and state.")
+    @Command(name = "list", description = "List all groups with their type and state.")
     static final class ListGroups extends AdminCommand {
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var table = new Table("group", "type", "protocol", "state");
             admin.listGroups().all().get().stream()
                     .sorted(Comparator.comparing(GroupListing::groupId))
@@ -67,18 +67,18 @@ final class GroupsCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "describe", description = "Members, committed offsets and lag of groups.")
+    @Command(name = "describe", description = "Show the members, committed offsets and lag of groups.")
     static final class DescribeGroups extends AdminCommand {
-        @Parameters(paramLabel = "GROUP", arity = "1..*", description = "names")
+        @Parameters(paramLabel = "GROUP", arity = "1..*", description = "group ids")
         private List<String> names;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var json = new ArrayList<Object>();
             for (var name : names) {
                 var group = described(admin, name);
                 var offsets = offsets(admin, group);
-                // Offsets of partitions that somebody reads stay.
+                // The offsets of assigned partitions do not expire.
                 var left =
                         offsets.asObjects().stream().allMatch(row -> row.get("member") != null)
                                 ? Optional.<OffsetsLeft>empty()
@@ -189,7 +189,7 @@ final class GroupsCommand extends CommandGroup {
             return object;
         }
 
-        /// Those who do not speak the new protocol yet, or not any more, in a group that does.
+        /// Counts the members that use the classic protocol in a consumer group (KIP-848).
         private static long classics(ConsumerGroupDescription group) {
             return group.members().stream()
                     .filter(member -> !member.upgraded().orElse(true))
@@ -218,11 +218,11 @@ final class GroupsCommand extends CommandGroup {
     @Command(
             name = "reset-offsets",
             description = {
-                "Shows where a group would continue; with --execute moves it there.",
-                "The group must have no members."
+                "Preview a reset of a group's offsets, or apply it with --execute.",
+                "The group must have no active members."
             })
     static final class ResetOffsets extends AdminCommand {
-        @Parameters(paramLabel = "GROUP", description = "its name")
+        @Parameters(paramLabel = "GROUP", description = "group id")
         private String group;
 
         @Option(
@@ -237,17 +237,17 @@ final class GroupsCommand extends CommandGroup {
                 paramLabel = "WHERE",
                 description = {
                     "earliest, latest, an offset,",
-                    "+N or -N from where the group is,",
-                    "@TIME as in @2026-01-31T12:00:00Z or @1767225600000,",
-                    "was@TIME for where the group was then, see groups history"
+                    "+N or -N relative to the committed offset,",
+                    "@TIME, such as @2026-01-31T12:00:00Z or @1767225600000,",
+                    "was@TIME for the group's offsets at that time; see groups history"
                 })
         private String where;
 
-        @Option(names = "--execute", description = "do it")
+        @Option(names = "--execute", description = "commit the new offsets")
         private boolean execute;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var committed = new TreeMap<TopicPartition, OffsetAndMetadata>(BY_NAME);
             admin.listConsumerGroupOffsets(group)
                     .partitionsToOffsetAndMetadata()
@@ -273,7 +273,7 @@ final class GroupsCommand extends CommandGroup {
             }
             print(table, "");
             if (!execute) {
-                session().err().println("Nothing changed yet; add --execute to do it.");
+                session().err().println("No offsets were changed; add --execute to apply the reset.");
             }
         }
 
@@ -292,7 +292,7 @@ final class GroupsCommand extends CommandGroup {
             var partitions = topics.isEmpty() ? committed.keySet() : selected;
             if (partitions.isEmpty()) {
                 throw CliException.failure(
-                        "Group %s has committed nothing; say which topic with --topic."
+                        "Group %s has no committed offsets; specify a topic with --topic."
                                 .formatted(group));
             }
             return GroupOffsets.resolved(admin, partitions, target, committed);
@@ -307,7 +307,7 @@ final class GroupsCommand extends CommandGroup {
             } catch (ExecutionException failure) {
                 throw Failures.unwrapped(failure) instanceof UnknownMemberIdException
                         ? CliException.failure(
-                                "Group %s has members; stop them first.".formatted(group))
+                                "Group %s has active members; stop them first.".formatted(group))
                         : about(group, failure);
             }
         }
@@ -315,13 +315,13 @@ final class GroupsCommand extends CommandGroup {
 
     @Command(
             name = "delete",
-            description = "Deletes groups that have no members, and their offsets.")
+            description = "Delete empty groups and their offsets.")
     static final class DeleteGroups extends AdminCommand {
-        @Parameters(paramLabel = "GROUP", arity = "1..*", description = "names")
+        @Parameters(paramLabel = "GROUP", arity = "1..*", description = "group ids")
         private List<String> names;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             deleted(names, admin.deleteConsumerGroups(names).deletedGroups(), GroupsCommand::about);
         }
     }

@@ -11,14 +11,14 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.TopicPartition;
 
-/// Who keeps the readers of committed records of a topic from going on: in each partition the
-/// oldest transaction that is open, whose it is, since when, and what ends it.
+/// Reports the transactions that block `read_committed` consumers of a topic: for each partition,
+/// the oldest open transaction, its producer, its age and how it can be ended.
 final class HeldBack {
     private HeldBack() {}
 
-    /// One sentence for each partition where readers wait.
+    /// Returns one line for each blocked partition.
     ///
-    /// @param only of these partitions; of all if there are none
+    /// @param only the partitions to check; empty for all
     static List<String> in(Admin admin, String topic, List<Integer> only) throws Exception {
         var partitions = new ArrayList<TopicPartition>();
         for (var partition : GroupOffsets.selected(admin, List.of(topic))) {
@@ -63,11 +63,11 @@ final class HeldBack {
             Admin admin, TopicPartition partition, ProducerState producer, String id)
             throws Exception {
         var what =
-                "partition %s: readers of committed records wait at offset %s for "
+                "partition %s: read_committed consumers wait at offset %s for "
                         .formatted(partition.partition(), startOf(producer));
         if (id == null) {
             return what
-                    + "producer %s, which nobody knows any more; kafka-transactions abort ends it."
+                    + "producer %s, which has no known transactional id; abort it with kafka-transactions abort."
                             .formatted(producer.producerId());
         }
         try {

@@ -1,6 +1,6 @@
 package io.moldau.cli;
 
-/// The command line as a whole: it knows the session that its commands run in.
+/// Implemented by the root command, which provides the session to its subcommands.
 interface InSession {
     Session session();
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// `kafka-configs`; see [KafkaTool]. [KafkaQuotaConfigs] has users, clients and IP addresses.
+/// `kafka-configs`; see [KafkaTool]. [KafkaQuotaConfigs] handles users, clients and IP addresses.
 final class KafkaConfigs {
     static final Set<String> FLAGS =
             Set.of(
@@ -77,7 +77,7 @@ final class KafkaConfigs {
             throw CliException.usage("--alter needs --add-config or --delete-config.");
         }
         var entity = entities.getLast();
-        // All brokers share the default entity, which is what a missing name means for them.
+        // For brokers, a missing name selects the cluster-wide default.
         var name = entity.name() == null && entity.type().equals("brokers") ? "" : entity.name();
         if (name == null || (entities.size() > 1 && entities.getFirst().name() == null)) {
             throw CliException.usage("--alter needs --entity-name or --entity-default.");

@@ -3,7 +3,7 @@ package io.moldau.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `kafka-configs …` as `moldau configs …`.
+/// Translates the arguments of `kafka-configs` to those of `moldau configs`.
 final class KafkaConfigsLine {
     private final KafkaLine line;
 
@@ -15,11 +15,11 @@ final class KafkaConfigsLine {
         boolean deletes = line.has("--delete-config");
         if (deletes && line.has("--add-config")) {
             throw CliException.usage(
-                    "Setting and deleting are two commands here: moldau configs set, moldau configs delete");
+                    "Use separate commands to set and to delete settings: moldau configs set, moldau configs delete");
         }
         if (isOfUser("--add-config") || isOfUser("--delete-config")) {
             throw CliException.usage(
-                    "Users have a command of their own here: moldau users add, password or remove");
+                    "Manage SCRAM credentials with: moldau users add, password or remove");
         }
         var translated = new ArrayList<String>();
         translated.add("configs");
@@ -65,7 +65,7 @@ final class KafkaConfigsLine {
         return List.of(type.replaceAll("s$", ""), name.orElse("NAME"));
     }
 
-    /// `a=1,b=[x,y]` as `a=1` and `b=x,y`: brackets hold a value together.
+    /// Splits `a=1,b=[x,y]` into `a=1` and `b=x,y`. Brackets enclose a value that contains commas.
     private static List<String> settings(String list) {
         var settings = new ArrayList<String>();
         for (var setting : list.split(",(?![^\\[]*\\])", -1)) {

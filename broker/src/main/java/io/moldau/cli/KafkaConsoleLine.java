@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `kafka-console-producer …` as `moldau produce …`, `kafka-console-consumer …` as `moldau consume
-/// …`.
+/// Translates the arguments of `kafka-console-producer` to those of `moldau produce`, and of
+/// `kafka-console-consumer` to those of `moldau consume`.
 final class KafkaConsoleLine {
     private static final String TAB = "\t";
 

@@ -84,7 +84,7 @@ final class KafkaConsoleProducer {
         }
         if (failure.get() != null) {
             throw CliException.failure(
-                    "Not everything was sent to %s: %s"
+                    "Not all records were produced to %s: %s"
                             .formatted(topic, Failures.explained(failure.get()).getMessage()));
         }
         return ExitStatus.OK;

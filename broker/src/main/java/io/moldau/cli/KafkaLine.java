@@ -8,11 +8,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A command line as Kafka's own tools take it, and the same as `moldau` takes it.
+/// The parsed arguments of one of Kafka's command-line tools, and their translation to a `moldau`
+/// command.
 ///
-/// `kafka-topics --create --topic orders --partitions 3` becomes `topics create orders --partitions
-/// 3`. The first word may be the tool, with or without `.sh`, or our command. [KafkaTool] runs the
-/// former; the translation is what [OlderFlags] suggests for the latter.
+/// `kafka-topics --create --topic orders --partitions 3` becomes
+/// `topics create orders --partitions 3`. The first argument is either the tool, with or without
+/// `.sh`, or a `moldau` command. [KafkaTool] runs the former; for the latter, [OlderFlags] suggests
+/// the translation.
 final class KafkaLine {
     private static final Map<String, String> COMMANDS =
             Map.of(
@@ -69,7 +71,7 @@ final class KafkaLine {
         for (int i = 1; i < args.size(); i++) {
             var arg = args.get(i);
             int equals = arg.indexOf('=');
-            // Words without dashes are those of our own commands; Kafka's tools have none.
+            // Positional arguments are skipped: only Moldau's commands have them.
             if (ACTIONS.contains(arg) || SWITCHES.contains(arg)) {
                 flags.add(new Flag(arg, null));
             } else if (arg.startsWith("--") && equals > 0) {
@@ -99,7 +101,7 @@ final class KafkaLine {
         return flags.stream().anyMatch(given -> given.name().equals(flag));
     }
 
-    /// Whether it is worth translating: it says what to do the way Kafka's tools are told.
+    /// Returns true if the arguments specify an action in the syntax of Kafka's tools.
     boolean hasAction() {
         return switch (command) {
             case "topics", "groups", "configs" ->
@@ -109,9 +111,10 @@ final class KafkaLine {
         };
     }
 
-    /// The arguments of `moldau` that do the same; unchanged where there is nothing to translate.
+    /// Returns the equivalent `moldau` arguments, or the original ones if there is nothing to
+    /// translate.
     ///
-    /// @throws CliException a flag that has no counterpart
+    /// @throws CliException a flag has no equivalent
     List<String> translated() {
         if (!hasAction()) {
             return ofKafkasTool ? List.of(command, "--help") : args;
@@ -145,7 +148,7 @@ final class KafkaLine {
                 .toList();
     }
 
-    /// The same for flags whose values are `key=value`.
+    /// Like [#values], for flags whose values are `key=value`.
     Map<String, String> properties(String... names) {
         var properties = new LinkedHashMap<String, String>();
         for (var property : values(names)) {
@@ -234,7 +237,7 @@ final class KafkaLine {
         line.add(flag.value());
     }
 
-    /// A flag that every tool of Kafka's has.
+    /// Translates a flag that all of Kafka's tools accept.
     static void addShared(List<String> line, Flag flag) {
         switch (flag.name()) {
             case "--bootstrap-server", "--command-config" -> add(line, flag);
@@ -246,7 +249,7 @@ final class KafkaLine {
             case "--help" -> line.add("--help");
             default ->
                     throw CliException.usage(
-                            "%s has no counterpart here; see: moldau %s --help"
+                            "%s is not supported; see: moldau %s --help"
                                     .formatted(flag.name(), line.getFirst()));
         }
     }

@@ -52,7 +52,7 @@ record ListenerProbe(InetSocketAddress address, @Nullable SSLContext tls) {
 
     private static String reason(InetSocketAddress resolved, IOException failed) {
         if (resolved.isUnresolved()) {
-            return "the name %s is not known".formatted(resolved.getHostString());
+            return "unknown host %s".formatted(resolved.getHostString());
         }
         // The system's message depends on the locale.
         return failed instanceof ConnectException ? "Connection refused" : failed.getMessage();

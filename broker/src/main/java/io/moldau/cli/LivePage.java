@@ -12,12 +12,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Keeps a page on the terminal until somebody leaves it. One thread reads the cluster and one the
-/// keys; this one draws.
+/// Runs the interactive display of `moldau top` until the user quits. One thread scrapes the
+/// cluster, one reads the keyboard, and the calling thread draws.
 final class LivePage {
     private static final long LOOK_MS = 1_000;
 
-    /// Nodes with very many partitions are not kept busy with being looked at.
+    /// The pause between scrapes is at least this multiple of the slowest scrape, which limits the
+    /// load on nodes with many partitions.
     private static final int REST_FACTOR = 3;
 
     private sealed interface Event {}
@@ -28,7 +29,7 @@ final class LivePage {
 
     private record Unanswered(String why) implements Event {}
 
-    /// The reader found a mistake of its own: the page would stand still for ever.
+    /// The scraper thread died, so the display would never be updated again.
     private record Broken(Throwable mistake) implements Event {}
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
@@ -39,7 +40,7 @@ final class LivePage {
     private View view = View.OVERVIEW;
     private Size size;
 
-    /// @param first what is shown until there is more
+    /// @param first the snapshot to show until the next scrape
     LivePage(Terminal terminal, ClusterReader cluster, long pauseMs, Snapshot first)
             throws IOException, InterruptedException {
         this.terminal = terminal;
@@ -49,7 +50,7 @@ final class LivePage {
         this.size = terminal.size();
     }
 
-    /// @param last the reading that the first page was made of
+    /// @param last the later of the two scrapes in the first snapshot
     void run(Reading last) throws IOException, InterruptedException {
         Thread.ofPlatform().daemon().name("read-keys").start(this::readKeys);
         var reader =
@@ -72,7 +73,7 @@ final class LivePage {
         }
     }
 
-    /// @return whether the page stays
+    /// @return false if the user quit
     private boolean on(Event event) {
         switch (event) {
             case Changed changed -> snapshot = changed.snapshot();

@@ -6,7 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/// Who asks, and whom to trust, in two words instead of Kafka's six settings.
+/// The options `--user` and `--trust`, which are shorthand for six security settings of a Kafka
+/// client.
 final class LoginOptions {
     private static final String PASSWORD_FILE = "--user-password-file";
 
@@ -15,8 +16,7 @@ final class LoginOptions {
             paramLabel = "NAME",
             defaultValue = "${env:MOLDAU_USER}",
             description =
-                    "log in as this user (SCRAM-SHA-512); the password is asked for, or comes from"
-                            + " "
+                    "authenticate as this user (SCRAM-SHA-512); the password is prompted for or read from "
                             + PASSWORD_FILE
                             + " or MOLDAU_USER_PASSWORD")
     private String user;
@@ -25,7 +25,7 @@ final class LoginOptions {
             names = PASSWORD_FILE,
             paramLabel = "FILE",
             defaultValue = "${env:MOLDAU_USER_PASSWORD_FILE}",
-            description = "its first line is the password of --user")
+            description = "file whose first line is the password of --user")
     private Path passwordFile;
 
     @Option(
@@ -33,10 +33,10 @@ final class LoginOptions {
             paramLabel = "FILE",
             defaultValue = "${env:MOLDAU_TRUST}",
             description =
-                    "speak TLS, with brokers whose certificate comes from one in this PEM file")
+                    "use TLS and trust the certificates in this PEM file")
     private Path trusted;
 
-    /// Of a Kafka client; empty if nobody asked for anything.
+    /// Returns the client settings, which are empty if none of the options is set.
     Map<String, String> settings(Map<String, String> environment) {
         var settings = new HashMap<String, String>();
         if (trusted != null) {

@@ -13,19 +13,19 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 
-/// `moldau`: finds the command, runs it, and says every failure in one sentence.
+/// The `moldau` command: selects a subcommand, runs it, and reports any failure in one line.
 @Command(
         name = "moldau",
-        description = "A Kafka-compatible broker that coordinates itself, and its tools.",
+        description = "A Kafka-compatible broker with a built-in metadata quorum, and its command-line tools.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "moldau COMMAND --help explains one command. MOLDAU_BOOTSTRAP=HOST:PORT says where the broker is.",
-            "Exit status: 0 done, 1 failed, 2 not understood, 3 bad setting, 4 address in use,",
+            "Use moldau COMMAND --help for details. MOLDAU_BOOTSTRAP=HOST:PORT sets the bootstrap server.",
+            "Exit status: 0 success, 1 failure, 2 usage error, 3 invalid setting, 4 address in use,",
             "5 data directory in use, not writable or rejected, 6 data of another cluster or node,",
-            "7 no Java 25, 8 stopped by a mistake of its own."
+            "7 no Java 25, 8 invariant violation."
         })
 public final class Main implements Callable<Integer>, InSession {
     private static final Optional<String> NO_ADVICE = Optional.empty();
@@ -56,18 +56,18 @@ public final class Main implements Callable<Integer>, InSession {
     }
 
     public static void main(String[] args) {
-        Locale.setDefault(Locale.ROOT); // For the libraries: they write numbers, too.
+        Locale.setDefault(Locale.ROOT); // Libraries format numbers with the default locale.
         var session = Session.ofProcess();
         if (args.length > 0
                 && !args[0].equals("start")
                 && System.getenv("MOLDAU_LOG_LEVEL") == null) {
-            // A command says itself what there is to say; Kafka's clients would say it ten times.
+            // Commands report their own errors; the logs of Kafka's clients would repeat them.
             Logging.setLevels("off,org.apache.kafka=off");
         }
         int status = run(session, args);
         session.out().flush();
         session.err().flush();
-        // Client threads may linger for seconds; whoever typed the command does not wait for them.
+        // Client threads can take seconds to stop, so do not wait for them.
         Runtime.getRuntime().halt(status);
     }
 
@@ -75,7 +75,7 @@ public final class Main implements Callable<Integer>, InSession {
         return args.length > 0 && COMMANDS.contains(args[0]);
     }
 
-    /// Made only where it is needed: reading the options of all commands costs a start its time.
+    /// Commands are created on demand, because parsing the options of all of them slows startup.
     private static Object command(String name) {
         return switch (name) {
             case "start" -> new StartCommand();
@@ -95,7 +95,7 @@ public final class Main implements Callable<Integer>, InSession {
             case "check" -> new ConfigCheckCommand();
             case "strays" -> new StraysCommand();
             case "generate" -> new GenerateCommand();
-            default -> throw new IllegalArgumentException("no command " + name);
+            default -> throw new IllegalArgumentException("unknown command " + name);
         };
     }
 

@@ -5,16 +5,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// What every command has: its help option's home and the session it runs in.
+/// The base class of all commands. It provides the standard help options and the session.
 @Command(mixinStandardHelpOptions = true, versionProvider = Version.class)
 abstract class MoldauCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    final Session session() {
+    protected final Session session() {
         return ((InSession) spec.root().userObject()).session();
     }
 
-    final CommandSpec spec() {
+    protected final CommandSpec spec() {
         return spec;
     }
 
@@ -24,5 +24,5 @@ abstract class MoldauCommand implements Callable<Integer> {
     }
 
     /// @return the exit status
-    abstract int run() throws Exception;
+    protected abstract int run() throws Exception;
 }

@@ -17,10 +17,10 @@ import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// What the nodes tell of their certificates and access rules, as far as one may ask them.
+/// The authorizers and certificates of the nodes whose settings the principal may describe.
 ///
 /// @param authorizers `authorizer.class.name` by node id; empty for a node without an authorizer
-/// @param certificates in the order in which they end
+/// @param certificates ordered by expiry, earliest first
 record NodeSecurity(Map<Integer, String> authorizers, List<Certificate> certificates) {
     private static final String DAYS_LEFT = ".certificate.days.left";
     private static final String LISTENER = "listener.name.";
@@ -42,7 +42,8 @@ record NodeSecurity(Map<Integer, String> authorizers, List<Certificate> certific
                 authorizers.put(node.id(), authorizer(config));
                 certificates.addAll(certificates(node.id(), config));
             } catch (ExecutionException _) {
-                // Gone just now, or not for this user to see: the other nodes' answers still count.
+                // The node is unavailable or the principal is not authorized. Report the other
+                // nodes.
             }
         }
         certificates.sort(Comparator.comparingLong(Certificate::daysLeft));
@@ -69,21 +70,21 @@ record NodeSecurity(Map<Integer, String> authorizers, List<Certificate> certific
                 .toList();
     }
 
-    /// @param settings what the names of its settings begin with
+    /// @param settings the prefix of the certificate's settings
     private static String port(String settings) {
         return settings.startsWith(LISTENER)
                 ? "listener "
                         + settings.substring(LISTENER.length(), settings.lastIndexOf('.'))
                                 .toUpperCase(Locale.ROOT)
-                : "the port between nodes";
+                : "the cluster port";
     }
 
-    /// How long the first certificate holds that ends; empty where there is none.
+    /// Returns the days until the first certificate expires, or empty if there is no certificate.
     Optional<Long> daysLeft() {
         return certificates.stream().findFirst().map(Certificate::daysLeft);
     }
 
-    /// Nodes that let everybody do everything while others ask their rules.
+    /// Returns the nodes without an authorizer, if at least one other node has one.
     List<Integer> open() {
         return having(true).isEmpty() ? List.of() : having(false);
     }
@@ -95,7 +96,7 @@ record NodeSecurity(Map<Integer, String> authorizers, List<Certificate> certific
                 .toList();
     }
 
-    /// What a person should know of it.
+    /// Returns the notices that `moldau cluster info` prints.
     List<String> sentences() {
         var sentences = new ArrayList<String>();
         if (!certificates.isEmpty()) {
@@ -103,7 +104,7 @@ record NodeSecurity(Map<Integer, String> authorizers, List<Certificate> certific
         }
         if (!open().isEmpty()) {
             sentences.add(
-                    "Everybody may do everything on node %s: start it with authorizer.class.name, as node %s."
+                    "ACLs are not enforced on node %s: set authorizer.class.name as on node %s."
                             .formatted(text(open()), text(having(true))));
         }
         var kinds = nodesByAuthorizer();
@@ -135,9 +136,9 @@ record NodeSecurity(Map<Integer, String> authorizers, List<Certificate> certific
 
     private static String sentence(Certificate first) {
         return first.daysLeft() < 0
-                ? "The certificate of node %s for %s has ended."
+                ? "The certificate of node %s for %s has expired."
                         .formatted(first.node(), first.port())
-                : "Days left of the certificate that ends first: %s (node %s, %s)."
+                : "Days until the first certificate expires: %s (node %s, %s)."
                         .formatted(first.daysLeft(), first.node(), first.port());
     }
 

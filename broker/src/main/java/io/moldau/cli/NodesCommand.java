@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "nodes",
         description = {
-            "The nodes of the cluster: who they are, who votes, and how one leaves.",
-            "A node comes by itself: moldau start --join HOST:PORT,..."
+            "List nodes, add voters, and drain, replace or remove nodes.",
+            "A new node joins with: moldau start --join HOST:PORT,..."
         },
         subcommands = {
             NodesCommand.ListNodes.class,
@@ -37,10 +37,10 @@ final class NodesCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            description = "Every node: whether it is alive, its part in the quorum, what it holds.")
+            description = "List all nodes with their liveness, quorum role and replica counts.")
     static final class ListNodes extends AdminCommand {
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var cluster = ClusterState.ask(admin);
             var table =
                     new Table(
@@ -87,35 +87,35 @@ final class NodesCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Makes a node that has joined a voter of the metadata quorum.",
-                "The cluster does so by itself until three vote, or five where there are as many."
+                "Make a node that has joined the cluster a voter of the metadata quorum.",
+                "The cluster adds voters automatically up to three, or five if it has at least five nodes."
             })
     static final class Add extends AdminCommand {
-        @Parameters(paramLabel = "NODE", description = "its number")
+        @Parameters(paramLabel = "NODE", description = "node id")
         private int nodeId;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             makeVoter(admin, ClusterState.ask(admin), nodeId);
-            done("Node %s votes.".formatted(nodeId));
+            done("Node %s is now a voter.".formatted(nodeId));
         }
     }
 
     @Command(
             name = "remove",
             description = {
-                "Takes a node that is stopped, and holds no replicas, out of the cluster.",
-                "moldau nodes drain empties a node first."
+                "Remove a stopped node that holds no replicas from the cluster.",
+                "Use moldau nodes drain to move its replicas first."
             })
     static final class Remove extends AdminCommand {
-        @Parameters(paramLabel = "NODE", description = "its number")
+        @Parameters(paramLabel = "NODE", description = "node id")
         private int nodeId;
 
-        @Option(names = "--force", description = "although it is alive or holds replicas")
+        @Option(names = "--force", description = "remove the node even if it is running or holds replicas")
         private boolean force;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var cluster = ClusterState.ask(admin);
             var node = cluster.node(nodeId);
             long replicas = cluster.replicasOn(nodeId);
@@ -126,7 +126,7 @@ final class NodesCommand extends CommandGroup {
             }
             if (!force && !node.isFenced()) {
                 throw CliException.failure(
-                        "Node %s is alive and would only come back: stop it first, or add --force."
+                        "Node %s is running and would register again: stop it first, or add --force."
                                 .formatted(nodeId));
             }
             dismiss(admin, cluster, nodeId);
@@ -136,16 +136,16 @@ final class NodesCommand extends CommandGroup {
 
     @Command(
             name = "drain",
-            description = "Moves every replica of a node to others, so that it can be removed.")
+            description = "Reassign all replicas of a node to other nodes, so that it can be removed.")
     static final class Drain extends AdminCommand {
-        @Parameters(paramLabel = "NODE", description = "its number")
+        @Parameters(paramLabel = "NODE", description = "node id")
         private int nodeId;
 
-        @Option(names = "--no-wait", description = "begin the moves and return")
+        @Option(names = "--no-wait", description = "start the reassignments without waiting for them")
         private boolean doNotWait;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var cluster = ClusterState.ask(admin);
             cluster.node(nodeId);
             var plan =
@@ -154,9 +154,9 @@ final class NodesCommand extends CommandGroup {
             move(admin, plan.replicas(), doNotWait);
             done(
                     doNotWait
-                            ? "%s replicas begin to leave node %s."
+                            ? "Started moving %s replicas off node %s."
                                     .formatted(plan.replicas().size(), nodeId)
-                            : "Node %s holds no replicas any more; %s were moved."
+                            : "Node %s no longer holds replicas; %s were moved."
                                     .formatted(nodeId, plan.replicas().size()));
         }
     }
@@ -164,24 +164,24 @@ final class NodesCommand extends CommandGroup {
     @Command(
             name = "replace",
             description = {
-                "Gives another node all that a node had: its replicas and its vote.",
-                "The old node is then removed, if it is not alive."
+                "Transfer the replicas and the voter role of a node to another node.",
+                "The old node is then removed unless it is running."
             })
     static final class Replace extends AdminCommand {
-        @Parameters(index = "0", paramLabel = "OLD", description = "the number of the node to go")
+        @Parameters(index = "0", paramLabel = "OLD", description = "id of the node to replace")
         private int oldId;
 
-        @Parameters(index = "1", paramLabel = "NEW", description = "the number of the new node")
+        @Parameters(index = "1", paramLabel = "NEW", description = "id of the new node")
         private int newId;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var cluster = ClusterState.ask(admin);
             var old = cluster.node(oldId);
             var heir = cluster.node(newId);
             if (heir.isFenced()) {
                 throw CliException.failure(
-                        "Node %s is not alive: start it first.".formatted(newId));
+                        "Node %s is not running: start it first.".formatted(newId));
             }
             if (cluster.voter(oldId).isPresent() && cluster.voter(newId).isEmpty()) {
                 makeVoter(admin, cluster, newId);
@@ -200,7 +200,7 @@ final class NodesCommand extends CommandGroup {
                                     oldId,
                                     old.isFenced()
                                             ? ", which was removed"
-                                            : "; stop that one and remove it"));
+                                            : "; stop the old node and remove it"));
         }
     }
 
@@ -209,12 +209,12 @@ final class NodesCommand extends CommandGroup {
         if (listener.isEmpty()) {
             throw CliException.failure(
                     cluster.voter(nodeId).isPresent()
-                            ? "Node %s votes already.".formatted(nodeId)
+                            ? "Node %s is already a voter.".formatted(nodeId)
                             : "Node %s has not joined: start it with --join first."
                                     .formatted(nodeId));
         }
         var node = cluster.node(nodeId);
-        // Kafka wants an address; the cluster knows its own.
+        // AddRaftVoter requires an endpoint, but the cluster uses the address it already has.
         var endpoint = new RaftVoterEndpoint("CLUSTER", node.host(), node.port());
         admin.addRaftVoter(nodeId, listener.get().replicaDirectoryId(), Set.of(endpoint))
                 .all()
@@ -232,7 +232,7 @@ final class NodesCommand extends CommandGroup {
     private static void refuseIfStuck(ReplicaMoves.Plan plan, int nodeId) {
         if (!plan.stuck().isEmpty()) {
             throw CliException.failure(
-                    "No other node is left for %s replicas of node %s (%s%s): add a node, or lower their replication factor."
+                    "No other node can take %s replicas of node %s (%s%s): add a node, or lower their replication factor."
                             .formatted(
                                     plan.stuck().size(),
                                     nodeId,

@@ -5,7 +5,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 
-/// A place in a partition, as it is written on the command line.
+/// A position in a partition, as specified on the command line.
 sealed interface OffsetTarget {
     record Earliest() implements OffsetTarget {}
 
@@ -13,13 +13,13 @@ sealed interface OffsetTarget {
 
     record At(long offset) implements OffsetTarget {}
 
-    /// From where the reader is; for a reader that is nowhere, back from the end.
+    /// Relative to the committed offset, or to the log end offset if there is none.
     record Shift(long by) implements OffsetTarget {}
 
-    /// The first record that is not older.
+    /// The first record whose timestamp is at least `timestampMs`.
     record Since(long timestampMs) implements OffsetTarget {}
 
-    /// @throws CliException it names no place
+    /// @throws CliException the text is not a valid position
     static OffsetTarget parse(String text) {
         return switch (text) {
             case "earliest", "beginning" -> new Earliest();
@@ -30,8 +30,8 @@ sealed interface OffsetTarget {
             case String offset when offset.matches("\\d{1,18}") -> new At(Long.parseLong(offset));
             default ->
                     throw CliException.usage(
-                            "%s is no place in a topic; there are beginning, end, an offset, +N, -N and @TIME."
-                                    .formatted(text.isEmpty() ? "An empty text" : text));
+                            "%s is not a valid position; use beginning, end, an offset, +N, -N or @TIME."
+                                    .formatted(text.isEmpty() ? "An empty string" : text));
         };
     }
 
@@ -48,7 +48,7 @@ sealed interface OffsetTarget {
                             .toEpochMilli();
         } catch (DateTimeParseException unreadable) {
             throw CliException.usage(
-                    "%s is no time; write milliseconds or 2026-01-31T12:00:00Z.".formatted(text));
+                    "%s is not a valid time; use epoch milliseconds or a timestamp such as 2026-01-31T12:00:00Z.".formatted(text));
         }
     }
 }

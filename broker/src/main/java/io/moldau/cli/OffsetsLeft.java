@@ -7,14 +7,15 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 
-/// Offsets of a group that are soon forgotten, as its coordinator's operator's port tells.
+/// The committed offsets of a group that will expire soon, as reported by the admin endpoint of its
+/// coordinator.
 ///
-/// @param offsets how many
-/// @param leftMs how long the first of them are kept
+/// @param offsets the number of expiring offsets
+/// @param leftMs the time until the first of them expires
 record OffsetsLeft(long offsets, long leftMs) {
     private static final List<String> NUMBERS = List.of("node", "offsets", "leftMs");
 
-    /// Empty where none are, or where nobody here can be told.
+    /// Returns empty if no offsets expire soon or the admin endpoint is unreachable.
     static Optional<OffsetsLeft> of(Admin admin, ConsumerGroupDescription group) throws Exception {
         try {
             var lines = OperatorPorts.lines(admin, group.coordinator(), "/expiring");
@@ -35,7 +36,7 @@ record OffsetsLeft(long offsets, long leftMs) {
         long minutes = TimeUnit.MILLISECONDS.toMinutes(leftMs);
         var left =
                 minutes < 120 ? minutes + " minutes" : TimeUnit.MINUTES.toHours(minutes) + " hours";
-        return "%s of its offsets %s forgotten in %s, unless a member reads on."
-                .formatted(offsets, offsets == 1 ? "is" : "are", left);
+        return "%s of its offsets %s in %s unless a member resumes consuming."
+                .formatted(offsets, offsets == 1 ? "expires" : "expire", left);
     }
 }

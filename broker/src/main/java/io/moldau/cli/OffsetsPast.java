@@ -13,12 +13,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// Where a group's offsets were. Kafka's protocol has no place for that, and every node knows it:
-/// the first one is asked whose operator's port can be reached.
+/// The offset history of a group. The Kafka protocol does not expose it, so it is read from the
+/// first reachable admin endpoint. Every node has the same history.
 ///
-/// @param places offsets by partition, by when the group had committed them
+/// @param places the committed offsets of each partition, by commit time
 record OffsetsPast(SortedMap<Long, SortedMap<TopicPartition, Long>> places) {
-    /// How a place is named on the command line: `was@TIME`.
+    /// The prefix that selects a history entry on the command line: `was@TIME`.
     static final String WAS = "was@";
 
     private static final Comparator<TopicPartition> BY_NAME =
@@ -52,12 +52,12 @@ record OffsetsPast(SortedMap<Long, SortedMap<TopicPartition, Long>> places) {
         return new OffsetsPast(places);
     }
 
-    /// What `reset-offsets --to` understands.
+    /// Returns the value of `reset-offsets --to` that selects this entry.
     static String name(long atMs) {
         return WAS + Instant.ofEpochMilli(atMs);
     }
 
-    /// The last place of that time or before.
+    /// Returns the latest entry at or before the timestamp.
     ///
     /// @param selected empty for all partitions
     Map<TopicPartition, Long> at(long timestampMs, Collection<TopicPartition> selected) {
@@ -65,8 +65,8 @@ record OffsetsPast(SortedMap<Long, SortedMap<TopicPartition, Long>> places) {
         if (before.isEmpty()) {
             throw CliException.failure(
                     places.isEmpty()
-                            ? "Nobody remembers where this group was."
-                            : "Nobody remembers where this group was then; the oldest place is %s."
+                            ? "There is no offset history for this group."
+                            : "The group's offset history does not reach back to that time; the oldest entry is %s."
                                     .formatted(name(places.firstKey())));
         }
         var place = new TreeMap<>(before.get(before.lastKey()));

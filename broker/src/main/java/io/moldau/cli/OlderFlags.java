@@ -4,36 +4,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Flags of Kafka's own tools, answered with the line to type here.
+/// Suggests the equivalent `moldau` command for arguments in the syntax of Kafka's tools.
 ///
-/// Every tutorial of the last ten years has some of them: `--zookeeper` and `--broker-list` went
-/// with Kafka 4, `--partition` where `--partitions` is meant never was one.
+/// Many tutorials use `--zookeeper` and `--broker-list`, which Kafka 4 does not accept, or misspell
+/// `--partitions` as `--partition`.
 final class OlderFlags {
     private static final String DEFAULT_BOOTSTRAP = "localhost:9092";
 
     private OlderFlags() {}
 
-    /// @param args of `moldau`, as they could not be understood
-    /// @return a sentence that ends with the line to type; empty when this is no older flag
+    /// @param args the arguments of `moldau` that could not be parsed
+    /// @return a message that ends with the command to use; empty if no such flag is present
     static Optional<String> advice(List<String> args) {
         var line = new KafkaLine(args);
         if (line.has("--zookeeper")) {
             return Optional.of(
-                    "--zookeeper went with Kafka 4, and there is no ZooKeeper here. Type: "
+                    "--zookeeper is not supported: neither Moldau nor Kafka 4 uses ZooKeeper. Use: "
                             + rewritten(args, "--zookeeper"));
         }
         if (line.has("--broker-list")) {
             return Optional.of(
-                    "--broker-list is called --bootstrap-server (-b) now. Type: "
+                    "--broker-list was replaced by --bootstrap-server (-b). Use: "
                             + rewritten(args, "--broker-list"));
         }
         if (line.has("--partition") && args.contains("topics")) {
             return Optional.of(
-                    "--partition is no option here. Did you mean --partitions? Type: "
+                    "--partition is not an option of this command. Did you mean --partitions? Use: "
                             + translated(replaced(args, "--partition", "--partitions")));
         }
         return line.hasAction()
-                ? Optional.of("That is how Kafka's own tools are called. Type: " + translated(args))
+                ? Optional.of("This is the syntax of Kafka's tools. Use: " + translated(args))
                 : Optional.empty();
     }
 

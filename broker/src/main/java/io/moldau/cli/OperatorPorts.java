@@ -14,8 +14,8 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Asks nodes what no request of Kafka's protocol can ask, at their operator's ports. Where these
-/// are, the nodes say in their settings.
+/// An HTTP client for the nodes' admin endpoints, which provide data that the Kafka protocol does
+/// not. A node's address is taken from its `admin.listen` setting.
 final class OperatorPorts {
     private static final int CONNECT_TIMEOUT_MS = 2_000;
     private static final int READ_TIMEOUT_MS = 15_000;
@@ -23,14 +23,14 @@ final class OperatorPorts {
 
     private OperatorPorts() {}
 
-    /// The lines of a page of one node.
+    /// Sends a GET request to the node's admin endpoint and returns the lines of the response.
     ///
-    /// @throws CliException one sentence: it cannot be asked from here
+    /// @throws CliException the endpoint is unreachable from this machine or returns an error
     static List<String> lines(Admin admin, Node node, String path) throws Exception {
         return lines(portOf(admin, node), path);
     }
 
-    /// Where a node says that it can be asked.
+    /// Returns the address of the node's admin endpoint.
     static HostPort portOf(Admin admin, Node node) throws Exception {
         var resource = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
         ConfigEntry entry =
@@ -42,7 +42,7 @@ final class OperatorPorts {
         var set = entry == null || entry.value() == null ? DEFAULT : entry.value();
         if (set.equals("none")) {
             throw CliException.failure(
-                    "Node %s has no operator's port: its admin.listen is none."
+                    "Node %s has no admin endpoint: its admin.listen is none."
                             .formatted(node.id()));
         }
         var at = parse(set);
@@ -51,7 +51,7 @@ final class OperatorPorts {
         }
         if (isLoopback(at.host()) && !isHere(node.host())) {
             throw CliException.failure(
-                    "Node %s's operator's port, %s, can be reached from its own machine only: run this on %s, or let its admin.listen name an address."
+                    "The admin endpoint of node %s (%s) listens only on loopback: run this command on %s, or set admin.listen to a reachable address."
                             .formatted(node.id(), at, node.host()));
         }
         return at;
@@ -63,7 +63,7 @@ final class OperatorPorts {
             var host = text.substring(0, Math.max(0, colon)).replaceAll("[\\[\\]]", "");
             return new HostPort(host, Integer.parseInt(text.substring(colon + 1)));
         } catch (NumberFormatException _) {
-            throw CliException.usage("%s is no HOST:PORT.".formatted(text));
+            throw CliException.usage("%s is not of the form HOST:PORT.".formatted(text));
         }
     }
 
@@ -80,9 +80,9 @@ final class OperatorPorts {
         return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     }
 
-    /// The lines of a page.
+    /// Sends a GET request and returns the lines of the response.
     ///
-    /// @throws CliException nobody answers there, or not as expected
+    /// @throws CliException the endpoint is unreachable or returns an error
     static List<String> lines(HostPort at, String path) {
         var host = at.host().indexOf(':') >= 0 ? "[" + at.host() + "]" : at.host();
         var uri = URI.create("http://%s:%s%s".formatted(host, at.port(), path));
@@ -96,7 +96,7 @@ final class OperatorPorts {
                 var text = new String(stream.readAllBytes(), StandardCharsets.UTF_8);
                 if (status == HttpURLConnection.HTTP_FORBIDDEN) {
                     throw CliException.failure(
-                            "The operator's port %s refuses: %s".formatted(at, text.strip()));
+                            "The admin endpoint %s rejected the request: %s".formatted(at, text.strip()));
                 }
                 if (status >= 400) {
                     throw CliException.failure(text.strip());
@@ -105,7 +105,7 @@ final class OperatorPorts {
             }
         } catch (IOException e) {
             throw CliException.failure(
-                    "The operator's port %s does not answer: %s.".formatted(at, e.getMessage()));
+                    "Cannot reach the admin endpoint %s: %s.".formatted(at, e.getMessage()));
         }
     }
 }

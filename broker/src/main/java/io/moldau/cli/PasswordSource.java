@@ -8,27 +8,27 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Where a password comes from: a file, the environment or a prompt. Never from the command line,
-/// which every user of the machine can read.
+/// Reads a password from a file, the environment or a prompt. It is never taken from the command
+/// line, which every user of the machine can read.
 ///
-/// @param file its first line is the password
-/// @param variable of the environment
-/// @param fileOption what the file is named by, for the sentence that says what is missing
+/// @param file a file whose first line is the password
+/// @param variable the name of the environment variable
+/// @param fileOption the option that specifies the file, for error messages
 record PasswordSource(@Nullable Path file, String variable, String fileOption) {
 
-    /// A new password: a person types it twice.
+    /// Reads a new password. The prompt asks for it twice.
     String read(String user, Map<String, String> environment) {
         return given(environment)
                 .orElseGet(() -> {
                     var first = prompted("Password for %s: ".formatted(user), user);
-                    if (!first.equals(prompted("The same again: ", user))) {
-                        throw CliException.usage("The two passwords differ.");
+                    if (!first.equals(prompted("Confirm password: ", user))) {
+                        throw CliException.usage("The passwords do not match.");
                     }
                     return first;
                 });
     }
 
-    /// A password that is one already.
+    /// Reads an existing password. The prompt asks for it once.
     String readKnown(String user, Map<String, String> environment) {
         return given(environment)
                 .orElseGet(() -> prompted("Password for %s: ".formatted(user), user));
@@ -54,22 +54,22 @@ record PasswordSource(@Nullable Path file, String variable, String fileOption) {
 
     private static String present(@Nullable String password, String where) {
         if (password == null || password.isEmpty()) {
-            throw CliException.usage("%s holds no password.".formatted(where));
+            throw CliException.usage("%s contains no password.".formatted(where));
         }
         return password;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // It is null again since JDK 25.
+    @SuppressWarnings("SystemConsoleNull") // Since JDK 25 it can be null again.
     private String prompted(String question, String user) {
         var console = System.console();
         if (console == null || !console.isTerminal()) {
             throw CliException.usage(
-                    "No password for %s: name a file with %s, or set %s."
+                    "No password for %s: specify a file with %s, or set %s."
                             .formatted(user, fileOption, variable));
         }
         var typed = console.readPassword("%s", question);
         if (typed == null || typed.length == 0) {
-            throw CliException.usage("No password was typed.");
+            throw CliException.usage("No password was entered.");
         }
         return String.valueOf(typed);
     }

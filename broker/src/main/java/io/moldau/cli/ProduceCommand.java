@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "produce",
         description = {
-            "Sends each line of standard input as a record.",
+            "Produce each line of standard input as a record.",
             "echo 'k1:hello' | moldau produce greetings -K :"
         })
 final class ProduceCommand extends MoldauCommand {
@@ -32,31 +32,31 @@ final class ProduceCommand extends MoldauCommand {
 
     @Mixin private ClientOptions client;
 
-    @Parameters(paramLabel = "TOPIC", description = "where to")
+    @Parameters(paramLabel = "TOPIC", description = "topic to produce to")
     private String topic;
 
     @Option(
             names = {"-K", "--key-delimiter"},
             paramLabel = "TEXT",
-            description = "what stands between key and value in each line")
+            description = "delimiter between the key and the value in each line")
     private String delimiter;
 
     @Option(
             names = {"-k", "--key"},
             paramLabel = "KEY",
-            description = "the same key for every record")
+            description = "key of all records")
     private String key;
 
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME=VALUE",
-            description = "a header for every record; repeatable")
+            description = "header to add to every record; repeatable")
     private final List<String> headers = new ArrayList<>();
 
     @Option(
             names = {"-p", "--partition"},
             paramLabel = "N",
-            description = "this partition, whatever the key")
+            description = "produce to this partition regardless of the key")
     private Integer partition;
 
     @Option(
@@ -67,11 +67,11 @@ final class ProduceCommand extends MoldauCommand {
 
     @Option(
             names = {"-Z", "--empty-is-null"},
-            description = "an empty value is null: a tombstone")
+            description = "send an empty value as null (a tombstone)")
     private boolean emptyIsNull;
 
     @Override
-    int run() throws IOException {
+    protected int run() throws IOException {
         if (key != null && delimiter != null) {
             throw CliException.usage("Use either --key or --key-delimiter.");
         }
@@ -105,7 +105,7 @@ final class ProduceCommand extends MoldauCommand {
             if (line == null) {
                 break;
             }
-            var _ = // The callback has it.
+            var _ = // The callback handles the result.
                     producer.send(
                             record(line, lines.number(), recordHeaders),
                             (_, failure) -> {
@@ -119,7 +119,7 @@ final class ProduceCommand extends MoldauCommand {
         var failure = firstFailure.get();
         if (failure != null) {
             throw CliException.failure(
-                    "Not everything was sent to %s: %s"
+                    "Not all records were produced to %s: %s"
                             .formatted(topic, Failures.explained(failure).getMessage()));
         }
         return sent;
@@ -134,7 +134,7 @@ final class ProduceCommand extends MoldauCommand {
             int at = indexOf(line, between);
             if (at < 0) {
                 throw CliException.failure(
-                        "Line %s has no key: the delimiter %s is not in it."
+                        "Line %s has no key: it does not contain the delimiter %s."
                                 .formatted(number, delimiter));
             }
             recordKey = Arrays.copyOfRange(line, 0, at);
@@ -163,7 +163,7 @@ final class ProduceCommand extends MoldauCommand {
         return parsed;
     }
 
-    /// @return -1 when it is not in there
+    /// @return -1 if the line does not contain the bytes
     private static int indexOf(byte[] line, byte[] wanted) {
         for (int i = 0; i <= line.length - wanted.length; i++) {
             if (Arrays.equals(line, i, i + wanted.length, wanted, 0, wanted.length)) {
@@ -173,7 +173,7 @@ final class ProduceCommand extends MoldauCommand {
         return -1;
     }
 
-    /// Lines as bytes, so that what is no text passes unchanged too.
+    /// Reads lines as bytes, so that binary data passes through unchanged.
     private static final class Lines {
         private final InputStream in;
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -183,7 +183,7 @@ final class ProduceCommand extends MoldauCommand {
             this.in = new BufferedInputStream(in, 1 << 16);
         }
 
-        /// @return without its line feed; null at the end
+        /// @return the line without its line feed; null at the end of the input
         byte @Nullable [] next() throws IOException {
             line.reset();
             int b = in.read();
@@ -198,7 +198,7 @@ final class ProduceCommand extends MoldauCommand {
             return line.toByteArray();
         }
 
-        /// That of the line read last, from 1.
+        /// Returns the 1-based number of the last line that was read.
         long number() {
             return number;
         }

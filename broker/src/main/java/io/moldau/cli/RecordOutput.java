@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 
-/// Standard output for records, and how far its reader has got.
+/// Writes records to standard output and tracks how many bytes the reading process has consumed.
 ///
-/// `head` takes all that a pipe holds, shows its part of it and goes. So that it takes no more than
-/// it shows, the first records are handed over one by one.
+/// `head` reads everything in the pipe, prints some of it and exits. The first records are
+/// therefore flushed one at a time, so that it reads no more records than it prints.
 final class RecordOutput extends OutputStream {
     private static final int ONE_BY_ONE = 1000;
     private static final Duration PATIENCE = Duration.ofMillis(2);
@@ -21,7 +21,7 @@ final class RecordOutput extends OutputStream {
     private long flushed;
     private int records;
 
-    /// @param unread bytes that the reader has not taken yet; 0 where nobody can tell
+    /// @param unread the number of bytes that are still in the pipe; 0 if that is unknown
     RecordOutput(PrintStream out, IntSupplier unread) {
         this.out = out;
         this.unread = unread;
@@ -39,9 +39,9 @@ final class RecordOutput extends OutputStream {
         written += length;
     }
 
-    /// A record is whole.
+    /// Marks the end of a record.
     ///
-    /// @return where it ends, as [#taken()] counts
+    /// @return the byte position of its end, comparable with [#taken()]
     long endRecord() {
         if (records++ < ONE_BY_ONE) {
             flush();
@@ -61,17 +61,18 @@ final class RecordOutput extends OutputStream {
         }
     }
 
-    /// Whoever read has seen enough.
+    /// Returns true if the reading process has closed the pipe.
     boolean isClosed() {
         return out.checkError();
     }
 
-    /// How many bytes were written and taken.
+    /// Returns the number of bytes that the reading process has consumed.
     long taken() {
         return flushed - unread.getAsInt();
     }
 
-    /// How many bytes were written, for a reader that is still there.
+    /// Returns the number of bytes written, which a reading process that is still running will
+    /// consume.
     long written() {
         return written;
     }

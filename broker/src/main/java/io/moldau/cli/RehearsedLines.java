@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The command lines of the [Training], run within its process; what they print goes nowhere.
+/// Runs the commands of [Training] in its process and discards their output.
 final class RehearsedLines {
     private static final int ROUNDS = 3;
     private static final int RECORDS = 1000;
@@ -22,18 +22,18 @@ final class RehearsedLines {
         return new Session(noInput(), NOWHERE, System.err, true);
     }
 
-    /// Every command once, and records with each of the usual codecs.
+    /// Runs the common commands once, and produces and consumes with each of the common codecs.
     static void all(String broker) {
-        run("topics create rehearsal --if-not-exists --partitions 3 -b " + broker);
+        run("topics create training --if-not-exists --partitions 3 -b " + broker);
         for (int round = 0; round < ROUNDS; round++) {
             produceAndConsume(broker, round);
         }
         for (var line :
                 List.of(
                         "topics list",
-                        "topics describe rehearsal",
-                        "topics alter rehearsal --config retention.ms=3600000",
-                        "configs describe topic rehearsal",
+                        "topics describe training",
+                        "topics alter training --config retention.ms=3600000",
+                        "configs describe topic training",
                         "groups list",
                         "groups describe readers",
                         "groups reset-offsets readers --to earliest",
@@ -52,16 +52,17 @@ final class RehearsedLines {
                         .collect(Collectors.joining("\n"));
         run(
                 new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)),
-                "produce rehearsal -K : -z %s -b %s".formatted(codecs[round], broker));
-        run("consume rehearsal -e -f %t/%p@%o:%k=%s\\n -b " + broker);
-        run("consume rehearsal -e -G readers -b " + broker);
+                "produce training -K : -z %s -b %s".formatted(codecs[round], broker));
+        run("consume training -e -f %t/%p@%o:%k=%s\\n -b " + broker);
+        run("consume training -e -G readers -b " + broker);
     }
 
     static void run(String line) {
         run(noInput(), line);
     }
 
-    /// @throws IllegalStateException a command failed: what would be kept is not what users run
+    /// @throws IllegalStateException the command failed, so the cache would not cover the code that
+    ///     users run
     private static void run(ByteArrayInputStream input, String line) {
         var err = new ByteArrayOutputStream();
         var session =

@@ -13,20 +13,20 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
-/// Where a node's replicas go when it is to hold none. Pure: it plans, and asks nothing.
+/// Plans the reassignments that move all replicas off a node. It does no I/O.
 final class ReplicaMoves {
     private final Collection<TopicDescription> topics;
     private final List<Node> targets;
     private final Map<Integer, Integer> held = new HashMap<>();
     private final Map<Integer, String> racks = new HashMap<>();
 
-    /// The moves, and the partitions that no node is left for.
+    /// The reassignments, and the partitions for which no target node is available.
     ///
-    /// @param replicas the new replicas of each partition that moves
+    /// @param replicas the new replica list of each reassigned partition
     record Plan(Map<TopicPartition, List<Integer>> replicas, List<TopicPartition> stuck) {}
 
     /// @param topics all topics of the cluster
-    /// @param targets nodes that may take replicas
+    /// @param targets the nodes that may receive replicas
     ReplicaMoves(Collection<TopicDescription> topics, Collection<Node> targets) {
         this.topics = topics;
         this.targets = targets.stream().sorted(Comparator.comparingInt(Node::id)).toList();
@@ -43,9 +43,9 @@ final class ReplicaMoves {
         }
     }
 
-    /// Each replica of `from` goes to the node that holds the fewest, in another rack than the
-    /// partition's other replicas where there is one. It takes the place of the old one in the
-    /// list, so that the preferred leaders stay spread as they were.
+    /// Assigns each replica of `from` to the node with the fewest replicas, preferring a rack that
+    /// the partition's other replicas are not in. The new replica takes the position of the old one
+    /// in the replica list, which preserves the distribution of preferred leaders.
     Plan awayFrom(int from) {
         var replicas = new TreeMap<TopicPartition, List<Integer>>(inOrder());
         var stuck = new ArrayList<TopicPartition>();

@@ -14,15 +14,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntSupplier;
 
-/// The world of one command: its streams, and whether a person reads them.
+/// The standard streams of one command, and whether its output is a terminal.
 ///
-/// Text is UTF-8 whatever the locale says, and is printed to [#out()] and [#err()], which replace
+/// Text is UTF-8 regardless of the locale, and is printed to [#out()] and [#err()], which replace
 /// control characters.
 ///
 /// @param rawOut standard output for records, which pass unchanged, and for Moldau's own escape
-///   sequences
-/// @param terminal standard output is a terminal
-/// @param unread bytes in the pipe behind standard output; 0 where there is none
+///     sequences
+/// @param terminal whether standard output is a terminal
+/// @param unread the number of unread bytes in the standard output pipe; 0 if it is not a pipe
 public record Session(
         InputStream in, PrintStream rawOut, PrintStream err, boolean terminal, IntSupplier unread) {
     private static final int BUFFER_BYTES = 1 << 16;
@@ -41,9 +41,9 @@ public record Session(
         return new TextOutput(rawOut);
     }
 
-    /// That of the process.
+    /// Returns a session with the standard streams of this process.
     static Session ofProcess() {
-        boolean terminal = Boolean.getBoolean("moldau.terminal"); // The launcher has looked.
+        boolean terminal = Boolean.getBoolean("moldau.terminal"); // Set by the launcher script.
         return new Session(
                 new FileInputStream(FileDescriptor.in),
                 stream(FileDescriptor.out, terminal),
@@ -61,7 +61,7 @@ public record Session(
         }
     }
 
-    /// The kernel says so at either end.
+    /// The kernel reports the number of unread bytes at both ends of a pipe.
     private static int unreadInPipe() {
         try {
             return new FileInputStream(FileDescriptor.out).available();

@@ -23,31 +23,31 @@ final class SettingsOptions {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
-            description = "settings as Kafka's server.properties has them")
+            description = "settings file in the format of Kafka's server.properties")
     private Path configFile;
 
     @Option(
             names = "--override",
             paramLabel = "KEY=VALUE",
-            description = "one setting; wins over file and environment")
+            description = "setting that overrides the file and the environment")
     private final Map<String, String> overrides = new LinkedHashMap<>();
 
     @Option(
             names = {"-d", "--data"},
             paramLabel = "DIR,...",
-            description = "where the data lives, one directory for each disk; log.dirs")
+            description = "data directories, one per disk (log.dirs)")
     private String data;
 
     @Option(
             names = {"-l", "--listen"},
             paramLabel = "HOST:PORT",
-            description = "where clients connect; listeners")
+            description = "address for client connections (listeners)")
     private String listen;
 
     @Option(
             names = {"-j", "--join"},
             paramLabel = "HOST:PORT,...",
-            description = "cluster addresses of other nodes; cluster.join")
+            description = "cluster addresses of other nodes (cluster.join)")
     private String join;
 
     Sources sources(Map<String, String> environment) {
@@ -61,8 +61,8 @@ final class SettingsOptions {
         if (join != null) {
             own.put("cluster.join", join);
         }
-        // Without a file only the data directory differs from Kafka's default: machines clear
-        // /tmp, and Kafka's own data may be there.
+        // Without a file, only the data directory differs from Kafka's default: operating systems
+        // clear /tmp, and it may contain Kafka's data.
         var file =
                 Optional.ofNullable(configFile)
                         .or(() -> search(environment.getOrDefault(SEARCH, "")))
@@ -94,7 +94,7 @@ final class SettingsOptions {
     private static String checkedAddress(String address) {
         if (!address.matches(".*:\\d{1,5}")) {
             throw CliException.usage(
-                    "%s is no address to listen on; write HOST:PORT, as in localhost:9092 or :9092."
+                    "%s is not a valid listen address; use HOST:PORT, such as localhost:9092 or :9092."
                             .formatted(address));
         }
         return address;

@@ -21,15 +21,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "start",
         description = {
-            "Starts a broker and serves until it is told to stop.",
-            "An empty data directory becomes a cluster of one, or with --join a part of the"
-                    + " others'",
-            "cluster; there is nothing to format."
+            "Start a node and run it until Ctrl-C or SIGTERM.",
+            "An empty data directory bootstraps a single-node cluster or, with --join, joins other nodes.",
+            "There is no format step."
         })
 final class StartCommand extends MoldauCommand {
     private static final Logger LOGGER = LoggerFactory.getLogger(StartCommand.class);
 
-    /// The first clients have the processor to themselves.
+    /// Codec loading is delayed so that it does not compete with the first clients for CPU.
     private static final long CODECS_AFTER_MS = 1_000;
 
     @Mixin private SettingsOptions settings;
@@ -40,11 +39,11 @@ final class StartCommand extends MoldauCommand {
             names = "--log-format",
             paramLabel = "text|json",
             defaultValue = "${env:MOLDAU_LOG_FORMAT:-text}",
-            description = "how events are written to standard error")
+            description = "format of the log on standard error")
     private Logging.Format logFormat;
 
     @Override
-    int run() {
+    protected int run() {
         try {
             Logging.install();
             Logging.setFormat(logFormat);
@@ -55,7 +54,7 @@ final class StartCommand extends MoldauCommand {
         } catch (InvalidSettingException wrong) {
             throw new CliException(ExitStatus.BAD_SETTING, wrong.getMessage());
         } catch (StartupException refused) {
-            LOGGER.atDebug().setCause(refused).log("start refused");
+            LOGGER.atDebug().setCause(refused).log("startup failed");
             throw new CliException(refused.reason().exitCode(), refused.getMessage());
         }
     }
@@ -81,8 +80,8 @@ final class StartCommand extends MoldauCommand {
         throw CliException.failure(reason);
     }
 
-    /// Clients may connect already: none of them waits for a codec that it does not use, and an
-    /// operator learns now, not by the first complaint, what cannot be loaded.
+    /// Loads the codecs in the background. Clients do not wait for a codec that they do not use,
+    /// and a codec that cannot be loaded is logged before a client needs it.
     private static void loadCodecs() {
         CompletableFuture.delayedExecutor(
                         CODECS_AFTER_MS,

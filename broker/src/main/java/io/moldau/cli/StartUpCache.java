@@ -9,18 +9,18 @@ import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The file from which the JVM starts faster, made for this executable and this Java when there is
-/// none: beside a broker that has been serving for a while, at the lowest priority, and given up
-/// when the broker ends.
+/// Builds the AOT cache, which speeds up JVM startup, if there is none for this executable and JVM.
+/// The build starts after the broker has run for a while, has the lowest priority, and is cancelled
+/// when the broker exits.
 ///
-/// The launcher decides which file is used and says in `MOLDAU_AOT_FILE` where a missing one goes.
+/// The launcher selects the cache file, and passes the path for a missing one in `MOLDAU_AOT_FILE`.
 final class StartUpCache {
     private static final Logger LOGGER = LoggerFactory.getLogger(StartUpCache.class);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration ATTEMPT_LASTS_AT_MOST = Duration.ofMinutes(10);
 
-    /// A process of its own, since the broker may be killed: it looks every second whether the
-    /// broker, $2, is there, and outlives the Ctrl-C that ends both.
+    /// Runs in a separate process, because the broker may be killed. It checks every second that
+    /// the broker, $2, is alive, and ignores the Ctrl-C that both receive, so that it can clean up.
     private static final String RECIPE =
             """
             trap '' INT TERM HUP
@@ -43,7 +43,7 @@ final class StartUpCache {
 
     private StartUpCache() {}
 
-    /// Once the node has been serving for a while: its first seconds are the operator's.
+    /// Starts the build after a delay, so that it does not slow the node's first requests.
     static void makeLater() {
         if (isMissing()) {
             Thread.ofPlatform()
@@ -68,14 +68,15 @@ final class StartUpCache {
                 make(System.getProperty("moldau.executable"), file, ProcessHandle.current().pid());
             }
         } catch (IOException e) {
-            // A home that cannot be written to: every start is as slow as this one, and works.
-            LOGGER.atDebug().addKeyValue("file", file).setCause(e).log("no start-up cache made");
+            // With a read-only home directory, for example, the node works but starts without a
+            // cache.
+            LOGGER.atDebug().addKeyValue("file", file).setCause(e).log("could not build the AOT cache");
         }
     }
 
-    /// Starts making it and returns.
+    /// Starts the build and returns without waiting for it.
     ///
-    /// @param broker the process without which nobody needs it any more
+    /// @param broker the id of the process whose exit cancels the build
     static Process make(String executable, Path file, long broker) throws IOException {
         return new ProcessBuilder(
                         "sh", "-c", RECIPE, executable, file.toString(), Long.toString(broker))
@@ -85,7 +86,7 @@ final class StartUpCache {
                 .start();
     }
 
-    /// The JVM drops a cache that does not fit without a word; it then shares no classes at all.
+    /// The JVM silently ignores an incompatible cache, and then disables class sharing altogether.
     private static boolean isMissing() {
         return System.getenv("MOLDAU_AOT_FILE") != null
                 && System.getProperty("moldau.executable") != null
@@ -104,7 +105,7 @@ final class StartUpCache {
         } catch (FileAlreadyExistsException held) {
             var begun = Files.getLastModifiedTime(lock).toInstant();
             if (begun.isBefore(Instant.now().minus(ATTEMPT_LASTS_AT_MOST))) {
-                Files.deleteIfExists(lock); // Its maker was killed; the next start tries again.
+                Files.deleteIfExists(lock); // The lock's owner was killed; the next start retries.
             }
             return false;
         }

@@ -7,17 +7,17 @@ import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A broken [Invariant] ends the node's process at once, whichever thread has met it.
+/// Halts the process immediately when any thread detects an [Invariant] violation.
 ///
-/// Nothing is closed in order: that would write down, as clean, what may be wrong. The next start
-/// recovers as after a crash.
+/// There is no clean shutdown, because it would mark possibly incorrect state as clean. The next
+/// start recovers as after a crash.
 final class StopOnMistake {
     private static final Logger LOGGER = LoggerFactory.getLogger(StopOnMistake.class);
 
     private final PrintStream err;
     private final IntConsumer halt;
 
-    /// @param halt ends the process with a status, as [Runtime#halt] does
+    /// @param halt terminates the process with a status, like [Runtime#halt]
     StopOnMistake(PrintStream err, IntConsumer halt) {
         this.err = err;
         this.halt = halt;
@@ -29,9 +29,9 @@ final class StopOnMistake {
 
     private void stop(InvariantError broken) {
         try {
-            LOGGER.atError().setCause(broken).log("found a mistake of its own");
+            LOGGER.atError().setCause(broken).log("halting after an invariant violation");
             err.println(
-                    "moldau: Stopped at once by a mistake of its own: %s. Start it again, and please report this."
+                    "moldau: Halted after an invariant violation: %s. Restart the node, and please report this bug."
                             .formatted(broken.getMessage()));
             err.flush();
         } finally {

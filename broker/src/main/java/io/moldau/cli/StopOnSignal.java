@@ -4,10 +4,11 @@ import io.moldau.broker.app.BrokerNode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// SIGTERM and Ctrl-C stop the node in order, and the process ends with status 0.
+/// Shuts the node down cleanly on SIGTERM or Ctrl-C, and exits with status 0.
 ///
-/// From its first answer a node has something to lose, and is stopped in order even if its start is
-/// still under way. Before that the process ends at once: a node may wait for its cluster for ever.
+/// Once the node accepts requests it has state to preserve, so it is shut down cleanly even if
+/// startup has not finished. Before that the process exits immediately, because a node may wait for
+/// its cluster indefinitely.
 final class StopOnSignal {
     private static final long STOP_TIMEOUT_MS = 60_000;
 
@@ -19,7 +20,7 @@ final class StopOnSignal {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /// Clients are let in from now on.
+    /// Called when the node starts to accept client requests.
     void answers() {
         answers = true;
     }
@@ -28,7 +29,7 @@ final class StopOnSignal {
         node.complete(started);
     }
 
-    /// The node stops for another reason.
+    /// Removes the hook, because the node is stopping for another reason.
     void forget() {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
@@ -37,7 +38,8 @@ final class StopOnSignal {
         }
     }
 
-    /// The JVM would end with 128 plus the signal, whatever was cleaned up: hence `halt`.
+    /// Uses `halt`, because the JVM would exit with 128 plus the signal number even after a clean
+    /// shutdown.
     private void stop() {
         if (!answers) {
             Runtime.getRuntime().halt(ExitStatus.OK);

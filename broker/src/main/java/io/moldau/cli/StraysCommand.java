@@ -61,7 +61,7 @@ final class StraysCommand extends CommandGroup {
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "FILE",
-                description = "the node's settings, for their log.dirs")
+                description = "the node's settings file, for log.dirs")
         private Path configFile;
 
         @Option(
@@ -75,7 +75,7 @@ final class StraysCommand extends CommandGroup {
                 names = "--format",
                 paramLabel = "table|json",
                 defaultValue = "table",
-                description = "for people or for programs")
+                description = "output format")
         private AdminCommand.Format format;
 
         private List<Path> logDirs() {
@@ -147,10 +147,10 @@ final class StraysCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "All stray partition directories of a node.")
+    @Command(name = "list", description = "List the stray partition directories of a node.")
     static final class ListStrays extends LocalCommand {
         @Override
-        int run() {
+        protected int run() {
             print(strays());
             return ExitStatus.OK;
         }
@@ -165,23 +165,23 @@ final class StraysCommand extends CommandGroup {
     static final class ReplayStray extends MoldauCommand {
         @Mixin private ClientOptions client;
 
-        @Parameters(index = "0", paramLabel = "PATH", description = "as listed")
+        @Parameters(index = "0", paramLabel = "PATH", description = "path from moldau strays list")
         private Path path;
 
-        @Parameters(index = "1", paramLabel = "TOPIC", description = "where the records go")
+        @Parameters(index = "1", paramLabel = "TOPIC", description = "topic to produce to")
         private String topic;
 
         @Option(
                 names = "--partition",
                 paramLabel = "N",
-                description = "by default each record's key decides")
+                description = "partition to produce to; by default the record key selects it")
         private Integer partition;
 
         private final AtomicReference<Exception> failure = new AtomicReference<>();
         private long sent;
 
         @Override
-        int run() throws IOException {
+        protected int run() throws IOException {
             var absolute = path.toAbsolutePath().normalize();
             var stray =
                     find(absolute, StrayLog.in(Disk.system(), absolute.resolve("..").normalize()));
@@ -233,14 +233,14 @@ final class StraysCommand extends CommandGroup {
         @Parameters(
                 paramLabel = "PATH",
                 arity = "0..*",
-                description = "as listed, or only the directory's name")
+                description = "path from moldau strays list, or only the directory name")
         private List<Path> paths = List.of();
 
-        @Option(names = "--all", description = "every stray directory of the node")
+        @Option(names = "--all", description = "remove all stray directories of the node")
         private boolean all;
 
         @Override
-        int run() {
+        protected int run() {
             if (all != paths.isEmpty()) {
                 throw CliException.usage(
                         "Name the directories to remove, or give --all, but not both.");

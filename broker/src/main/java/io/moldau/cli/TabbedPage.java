@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A page of an operator's port that has a head and a line for each row, with tabs between fields.
+/// Parses a tab-separated response of the admin endpoint: a header line and one line for each row.
 final class TabbedPage {
     private TabbedPage() {}
 
-    /// @param numbers names of the fields that are whole numbers
+    /// @param numbers the names of the integer fields
     static List<Map<String, Object>> rows(List<String> lines, Collection<String> numbers) {
         var head = lines.getFirst().split("\t", -1);
         var rows = new ArrayList<Map<String, Object>>();

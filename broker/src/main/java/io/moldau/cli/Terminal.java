@@ -16,20 +16,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The terminal that this process was started in, with one page on it that is drawn over and over.
-/// `stty`, which every system has, makes it give each key at once, and tells its size.
+/// The controlling terminal of this process, used as a full-screen display. The POSIX `stty`
+/// command disables line buffering and reports the size.
 ///
-/// However the process ends, but by SIGKILL, the terminal is then as it was before.
+/// The terminal is restored on every exit of the process except SIGKILL.
 final class Terminal implements AutoCloseable {
     private static final File DEVICE = new File("/dev/tty");
     private static final int TYPED_MAX = 256;
 
-    /// Another screen than the shell's, no cursor, and long lines are cut.
+    /// Switches to the alternate screen, hides the cursor and disables line wrapping.
     private static final String ENTER = "\u001b[?1049h\u001b[?25l\u001b[?7l";
 
     private static final String LEAVE = "\u001b[?7h\u001b[?25h\u001b[?1049l";
 
-    /// Terminals that know it show all that is between in one go; the others ignore it.
+    /// Begins a synchronized update. Terminals that do not support it ignore it.
     private static final String BEGIN = "\u001b[?2026h\u001b[H";
 
     private static final String END = "\u001b[J\u001b[?2026l";
@@ -48,18 +48,18 @@ final class Terminal implements AutoCloseable {
         this.settings = settings;
     }
 
-    /// @throws CliException there is no terminal, or it cannot be asked
+    /// @throws CliException there is no terminal, or `stty` fails
     static Terminal open(Session session) throws InterruptedException {
         try {
             var terminal = new Terminal(session, new FileInputStream(DEVICE), stty("-g"));
             Runtime.getRuntime().addShutdownHook(terminal.hook);
-            // Stopped by Ctrl-Z, it would leave the shell with this page.
+            // Disable Ctrl-Z, which would return to the shell on the alternate screen.
             stty("-icanon", "-echo", "min", "1", "time", "0", "susp", "undef");
             terminal.write(ENTER);
             return terminal;
         } catch (IOException unusable) {
             throw CliException.failure(
-                    "This terminal cannot be used (%s): --once prints one page."
+                    "Cannot use this terminal (%s); use --once to print the output once."
                             .formatted(unusable.getMessage()));
         }
     }
@@ -79,13 +79,13 @@ final class Terminal implements AutoCloseable {
     Size size() throws IOException, InterruptedException {
         var numbers = stty("size").split(" ", -1);
         var size = new Size(Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1]));
-        // Serial lines do not know theirs.
+        // Serial lines report a size of zero.
         return size.rows() == 0 || size.columns() == 0 ? new Size(24, 80) : size;
     }
 
-    /// Waits for keys.
+    /// Blocks until keys are pressed.
     ///
-    /// @throws IOException the terminal is gone
+    /// @throws IOException the terminal was closed
     List<Key> read() throws IOException {
         var bytes = new byte[TYPED_MAX];
         int length = typed.read(bytes);
@@ -95,7 +95,7 @@ final class Terminal implements AutoCloseable {
         return Key.parse(bytes, length);
     }
 
-    /// Draws over what is there, without wiping it first: nothing flickers.
+    /// Overwrites the screen without clearing it first, which avoids flicker.
     synchronized void show(List<Line> lines) {
         if (closed || lines.equals(shown)) {
             return;

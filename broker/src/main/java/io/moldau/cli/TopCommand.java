@@ -15,31 +15,31 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description = {
-            "The cluster at this moment: what is wrong, nodes, requests, topics and groups.",
-            "It stays until q is typed. Where there is no terminal, it prints one page.",
-            "Requests are timed with what they wait for: fetches wait for new records.",
-            "The nodes tell it at their operator's ports (admin.listen)."
+            "Show the cluster's current problems, nodes, requests, topics and groups.",
+            "Press q to quit. If the output is not a terminal, it is printed once.",
+            "Request latency includes waiting time, such as that of a fetch for new records.",
+            "The data comes from the nodes' admin endpoints (admin.listen)."
         })
 final class TopCommand extends AdminCommand {
     private static final double MS_PER_SECOND = 1_000;
 
-    /// Nobody wants to look at an empty screen.
+    /// The first interval is short, so that the first screen appears quickly.
     private static final long FIRST_PAUSE_MS = 500;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "2",
-            description = "time between two looks (${DEFAULT-VALUE})")
+            description = "refresh interval (default: ${DEFAULT-VALUE})")
     private double seconds;
 
-    @Option(names = "--once", description = "print one page")
+    @Option(names = "--once", description = "print the output once and exit")
     private boolean once;
 
     @Override
-    void run(Admin admin) throws Exception {
+    protected void run(Admin admin) throws Exception {
         if (!(seconds > 0)) {
-            throw CliException.usage("--seconds must be more than 0.");
+            throw CliException.usage("--seconds must be greater than 0.");
         }
         long pauseMs = Math.max(1, (long) (seconds * MS_PER_SECOND));
         try (var cluster = new ClusterReader(admin)) {
@@ -59,11 +59,11 @@ final class TopCommand extends AdminCommand {
                 session().out().print(Screen.text(snapshot));
             }
         } finally {
-            admin.close(Duration.ZERO); // Whoever leaves does not wait for a silent node.
+            admin.close(Duration.ZERO); // Do not delay the exit for an unresponsive node.
         }
     }
 
-    /// @throws CliException no node can be asked
+    /// @throws CliException no node could be scraped
     private static void requireAnswer(Reading reading) {
         if (reading.nodes().stream().allMatch(node -> node.page() == null)) {
             throw CliException.failure(

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "topics",
-        description = "List, create, describe, explain, change and delete topics.",
+        description = "List, create, describe, explain, alter and delete topics.",
         subcommands = {
             TopicsCommand.ListTopics.class,
             TopicsCommand.CreateTopics.class,
@@ -57,13 +57,13 @@ final class TopicsCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            description = "All topics, with their numbers of partitions and replicas.")
+            description = "List all topics with their partition count and replication factor.")
     static final class ListTopics extends AdminCommand {
-        @Option(names = "--internal", description = "the brokers' own topics as well")
+        @Option(names = "--internal", description = "include internal topics")
         private boolean internal;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var names =
                     admin.listTopics(new ListTopicsOptions().listInternal(internal)).names().get();
             var table = new Table("topic", "partitions", "replicas", "underReplicated");
@@ -88,37 +88,37 @@ final class TopicsCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "create", description = "Creates topics.")
+    @Command(name = "create", description = "Create topics.")
     static final class CreateTopics extends AdminCommand {
-        @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "names")
+        @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "topic names")
         private List<String> names;
 
         @Option(
                 names = {"-p", "--partitions"},
                 paramLabel = "N",
-                description = "the broker's num.partitions when not given")
+                description = "number of partitions (default: the broker's num.partitions)")
         private Integer partitions;
 
         @Option(
                 names = {"-r", "--replication-factor"},
                 paramLabel = "N",
-                description = "the broker's default.replication.factor when not given")
+                description = "replication factor (default: the broker's default.replication.factor)")
         private Short replicationFactor;
 
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "KEY=VALUE",
-                description = "a setting of the topics")
+                description = "topic setting; repeatable")
         private final Map<String, String> configs = new LinkedHashMap<>();
 
-        @Option(names = "--if-not-exists", description = "leave a topic that is there as it is")
+        @Option(names = "--if-not-exists", description = "skip topics that already exist")
         private boolean ifNotExists;
 
-        @Option(names = "--dry-run", description = "only check")
+        @Option(names = "--dry-run", description = "validate the request without creating the topics")
         private boolean dryRun;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var topics =
                     names.stream()
                             .map(name ->
@@ -151,7 +151,7 @@ final class TopicsCommand extends CommandGroup {
                 return true;
             } catch (ExecutionException failure) {
                 if (ifNotExists && failure.getCause() instanceof TopicExistsException) {
-                    done("There is a topic %s already.".formatted(name));
+                    done("Topic %s already exists.".formatted(name));
                     return false;
                 }
                 throw failure;
@@ -161,13 +161,13 @@ final class TopicsCommand extends CommandGroup {
 
     @Command(
             name = "describe",
-            description = "Partitions, leaders, replicas and own settings of topics.")
+            description = "Show the partitions, leaders, replicas and setting overrides of topics.")
     static final class DescribeTopics extends AdminCommand {
-        @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "names; all when not given")
+        @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "topic names (default: all topics)")
         private List<String> names = List.of();
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var wanted = names.isEmpty() ? admin.listTopics().names().get() : names;
             var json = new ArrayList<Object>();
             for (var topic : described(admin, wanted).values()) {
@@ -198,7 +198,7 @@ final class TopicsCommand extends CommandGroup {
             return configs;
         }
 
-        /// Other brokers may leave a setting out.
+        /// Returns null if the broker omits a flush setting, as other implementations may.
         private static @Nullable String durability(Config configs) {
             var messages = configs.get(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG);
             var ms = configs.get(TopicConfig.FLUSH_MS_CONFIG);
@@ -250,35 +250,34 @@ final class TopicsCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "alter", description = "Adds partitions to a topic, changes its settings.")
+    @Command(name = "alter", description = "Add partitions to a topic or change its settings.")
     static final class AlterTopic extends AdminCommand {
-        @Parameters(paramLabel = "TOPIC", description = "its name")
+        @Parameters(paramLabel = "TOPIC", description = "topic name")
         private String name;
 
         @Option(
                 names = {"-p", "--partitions"},
                 paramLabel = "N",
-                description = "how many there shall be in all; they only ever become more")
+                description = "new total number of partitions; it can only be increased")
         private Integer partitions;
 
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "KEY=VALUE",
-                description = "sets a setting of the topic")
+                description = "topic setting to set; repeatable")
         private final Map<String, String> configs = new LinkedHashMap<>();
 
         @Option(
                 names = "--delete-config",
                 paramLabel = "KEY",
-                description = "lets the broker's own value hold again")
+                description = "topic setting to reset to the broker's value; repeatable")
         private final List<String> deletions = new ArrayList<>();
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             if (partitions == null && configs.isEmpty() && deletions.isEmpty()) {
                 throw CliException.usage(
-                        "Say what to change: --partitions N, --config KEY=VALUE or --delete-config"
-                                + " KEY.");
+                        "Specify a change: --partitions N, --config KEY=VALUE or --delete-config KEY.");
             }
             try {
                 if (partitions != null) {
@@ -299,13 +298,13 @@ final class TopicsCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Deletes topics and all that is in them.")
+    @Command(name = "delete", description = "Delete topics and all their records.")
     static final class DeleteTopics extends AdminCommand {
-        @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "names")
+        @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "topic names")
         private List<String> names;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             deleted(names, admin.deleteTopics(names).topicNameValues(), Failures::ofTopic);
         }
     }

@@ -13,12 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-/// Rehearses a first minute, so that the JVM can note what it loads, links and finds hot, and start
-/// faster the next time. The launcher's `--train FILE` calls it with a folder of its own; nobody
-/// else does.
+/// The training run for the AOT cache. It runs a typical workload, so that the JVM records which
+/// classes it loads and links and which methods are hot. Only the launcher's `--train FILE` starts
+/// it, with a temporary directory.
 ///
-/// A broker on a port that the system chooses; every command once, and records enough for the paths
-/// that matter to become hot. Then three that find each other, and lose one ([ClusterRehearsal]).
+/// It runs the common commands against one broker on an ephemeral port, with enough records to make
+/// the main code paths hot. Then it runs a failover in a cluster of three nodes
+/// ([ClusterRehearsal]).
 ///
 /// Source: JEP 483, JEP 514 and JEP 515.
 public final class Training {
@@ -40,12 +41,13 @@ public final class Training {
             RehearsedLines.all("127.0.0.1:" + node.listeners().getFirst().port());
         }
         ClusterRehearsal.play(folder.resolve("cluster"));
-        // Once more the way a user does it, on data that is there: options, banner, recovery, stop.
+        // Start again through the command line, on existing data, to cover option parsing, the
+        // banner, recovery and shutdown.
         var port = ClusterRehearsal.freePort();
         Thread.ofPlatform().daemon().start(() -> start(folder, port));
         awaitListening(port);
         RehearsedLines.all("127.0.0.1:" + port);
-        System.exit(ExitStatus.OK); // As a signal does: the node stops in order, then the process.
+        System.exit(ExitStatus.OK); // Runs the shutdown hook, as a signal would.
     }
 
     private static void start(Path folder, int port) {
@@ -66,6 +68,6 @@ public final class Training {
                 Thread.sleep(POLL);
             }
         }
-        throw new IllegalStateException("the broker does not start");
+        throw new IllegalStateException("the broker did not start in time");
     }
 }

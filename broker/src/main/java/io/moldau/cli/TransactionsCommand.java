@@ -46,7 +46,7 @@ final class TransactionsCommand extends CommandGroup {
                 : failure;
     }
 
-    /// Since when it has been open; null when it is not.
+    /// Returns the age of the open transaction, or null if there is none.
     private static Long ageMs(TransactionDescription transaction, long nowMs) {
         return transaction.transactionStartTimeMs().isPresent()
                 ? (Long) Math.max(0, nowMs - transaction.transactionStartTimeMs().getAsLong())
@@ -56,13 +56,13 @@ final class TransactionsCommand extends CommandGroup {
     @Command(
             name = "list",
             description =
-                    "All transactional producers, those with the oldest open transaction first.")
+                    "List all transactional producers, the oldest open transaction first.")
     static final class ListTransactions extends AdminCommand {
-        @Option(names = "--open", description = "only those that have a transaction open")
+        @Option(names = "--open", description = "only producers with an open transaction")
         private boolean open;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var ids =
                     admin.listTransactions().all().get().stream()
                             .map(TransactionListing::transactionalId)
@@ -104,13 +104,13 @@ final class TransactionsCommand extends CommandGroup {
 
     @Command(
             name = "describe",
-            description = "Which partitions a producer's open transaction writes to.")
+            description = "Show the partitions of a producer's open transaction.")
     static final class DescribeTransactions extends AdminCommand {
         @Parameters(paramLabel = "ID", arity = "1..*", description = "transactional ids")
         private List<String> ids;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             long nowMs = System.currentTimeMillis();
             var table =
                     new Table(
@@ -150,21 +150,21 @@ final class TransactionsCommand extends CommandGroup {
     @Command(
             name = "abort",
             description = {
-                "Aborts what a producer has open, and fences the producer.",
-                "It can go on only when it begins anew."
+                "Abort a producer's open transaction and fence the producer.",
+                "The producer must be initialized again to continue."
             })
     static final class AbortTransactions extends AdminCommand {
         @Parameters(paramLabel = "ID", arity = "1..*", description = "transactional ids")
         private List<String> ids;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             described(
-                    admin, ids); // To fence is to begin: a name that is mistyped would come to be.
+                    admin, ids); // Fencing sends InitProducerId, which would create a mistyped id.
             var fenced = admin.fenceProducers(ids);
             for (var id : ids) {
                 fenced.producerId(id).get();
-                done("Aborted what %s had open, and fenced it.".formatted(id));
+                done("Fenced %s and aborted its open transaction, if any.".formatted(id));
             }
         }
     }

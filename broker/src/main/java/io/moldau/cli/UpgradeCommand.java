@@ -21,19 +21,18 @@ import picocli.CommandLine.Command;
 @Command(
         name = "upgrade",
         description =
-                "The end of an upgrade. Nodes are upgraded one by one, and each can go back to the"
-                        + " version before until the cluster uses what only the new one knows.",
+                "Show or finalize the feature level after a rolling upgrade. A node can be downgraded until the new level is finalized.",
         subcommands = {UpgradeCommand.Status.class, UpgradeCommand.Complete.class})
 final class UpgradeCommand extends CommandGroup {
-    /// What nodes know that say nothing of it.
+    /// The level of nodes that do not report the feature.
     private static final int FIRST_LEVEL = 1;
 
     @Command(
             name = "status",
-            description = "The feature level that each node knows, and the one that is in use.")
+            description = "Show the feature level that each node supports, and the finalized level.")
     static final class Status extends AdminCommand {
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var nodes =
                     admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
                             .nodes()
@@ -52,27 +51,26 @@ final class UpgradeCommand extends CommandGroup {
 
         private static String advice(int common, int inUse) {
             if (common == 0) {
-                return "Not every node answers; one that is gone for good is to be removed.";
+                return "Not all nodes responded; remove any node that is permanently gone.";
             }
             return common > inUse
-                    ? "All nodes know level %s: 'moldau cluster upgrade finalize' puts it to use, and no node can go back then."
+                    ? "All nodes support level %s. 'moldau cluster upgrade finalize' enables it; after that no node can be downgraded."
                             .formatted(common)
-                    : "Nothing is to be finalized.";
+                    : "There is nothing to finalize.";
         }
     }
 
     @Command(
             name = "finalize",
             description =
-                    "Puts the highest feature level to use that all nodes know. No node can go back"
-                            + " to an older version afterwards.")
+                    "Finalize the highest feature level that all nodes support. After that no node can be downgraded.")
     static final class Complete extends AdminCommand {
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var features = features(admin, new DescribeFeaturesOptions());
             int level = known(features);
             if (level == inUse(features)) {
-                done("Feature level %s is in use already.".formatted(level));
+                done("Feature level %s is already finalized.".formatted(level));
                 return;
             }
             var update = new FeatureUpdate((short) level, UpgradeType.UPGRADE);
@@ -86,7 +84,7 @@ final class UpgradeCommand extends CommandGroup {
                 }
                 throw refused;
             }
-            done("Feature level %s is in use.".formatted(level));
+            done("Finalized feature level %s.".formatted(level));
         }
     }
 

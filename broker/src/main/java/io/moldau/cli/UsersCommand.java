@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "users",
-        description = "List, add and remove those who log in with a password (SCRAM).",
+        description = "List, add and remove SCRAM users, and change their passwords.",
         subcommands = {
             UsersCommand.ListUsers.class,
             UsersCommand.AddUser.class,
@@ -30,11 +30,11 @@ import picocli.CommandLine.Parameters;
 final class UsersCommand extends CommandGroup {
     private static final int ITERATIONS = 8192;
 
-    /// Clients ask for either; whoever adds a user need not know which.
+    /// A new user gets both mechanisms, so that any SCRAM client can authenticate.
     private static final List<ScramMechanism> BOTH =
             List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
 
-    /// Empty for one who is not there.
+    /// Returns an empty list if the user does not exist.
     private static List<ScramMechanism> mechanisms(String name, Admin admin) throws Exception {
         try {
             return admin
@@ -68,7 +68,7 @@ final class UsersCommand extends CommandGroup {
         return CliException.failure("There is no user %s.".formatted(name));
     }
 
-    /// The same for whoever sets a password.
+    /// The password option of the commands that set a password.
     static final class NewPassword {
         private static final String OPTION = "--password-file";
 
@@ -76,8 +76,7 @@ final class UsersCommand extends CommandGroup {
                 names = OPTION,
                 paramLabel = "FILE",
                 description =
-                        "its first line is the password; without it MOLDAU_PASSWORD is, or a"
-                                + " prompt asks")
+                        "file whose first line is the password (default: MOLDAU_PASSWORD, or a prompt)")
         private Path file;
 
         String read(String user) {
@@ -85,10 +84,10 @@ final class UsersCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "All users, and what they can log in with.")
+    @Command(name = "list", description = "List all users and their SCRAM mechanisms.")
     static final class ListUsers extends AdminCommand {
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var users = new ArrayList<>(admin.describeUserScramCredentials().all().get().values());
             users.sort(Comparator.comparing(user -> user.name()));
             var table = new Table("user", "mechanism", "iterations");
@@ -104,8 +103,8 @@ final class UsersCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Adds a user, who can log in on every node at once.",
-                "SCRAM-SHA-256 and SCRAM-SHA-512 both work."
+                "Add a user, which can then authenticate on every node.",
+                "Credentials are created for SCRAM-SHA-256 and SCRAM-SHA-512."
             })
     static final class AddUser extends AdminCommand {
         @Parameters(paramLabel = "NAME")
@@ -114,10 +113,10 @@ final class UsersCommand extends CommandGroup {
         @Mixin private NewPassword password;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             if (!mechanisms(name, admin).isEmpty()) {
                 throw CliException.failure(
-                        "There is a user %s already; change the password with: moldau users password %s"
+                        "User %s already exists; change the password with: moldau users password %s"
                                 .formatted(name, name));
             }
             give(name, password.read(name), BOTH, admin);
@@ -127,7 +126,7 @@ final class UsersCommand extends CommandGroup {
 
     @Command(
             name = "password",
-            description = "Gives a user another password; the old one ends at once.")
+            description = "Change a user's password. The old password stops working immediately.")
     static final class ChangePassword extends AdminCommand {
         @Parameters(paramLabel = "NAME")
         private String name;
@@ -135,7 +134,7 @@ final class UsersCommand extends CommandGroup {
         @Mixin private NewPassword password;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             var mechanisms = mechanisms(name, admin);
             if (mechanisms.isEmpty()) {
                 throw unknown(name);
@@ -145,13 +144,13 @@ final class UsersCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "remove", description = "Removes users: they cannot log in any more.")
+    @Command(name = "remove", description = "Remove users and their credentials.")
     static final class RemoveUsers extends AdminCommand {
         @Parameters(paramLabel = "NAME", arity = "1..*")
         private List<String> names;
 
         @Override
-        void run(Admin admin) throws Exception {
+        protected void run(Admin admin) throws Exception {
             for (var name : names) {
                 var wishes = new ArrayList<UserScramCredentialAlteration>();
                 for (var mechanism : mechanisms(name, admin)) {

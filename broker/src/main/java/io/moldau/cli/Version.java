@@ -2,7 +2,7 @@ package io.moldau.cli;
 
 import picocli.CommandLine.IVersionProvider;
 
-/// The version as the jar's manifest has it.
+/// Provides the version from the jar's manifest.
 final class Version implements IVersionProvider {
     static String number() {
         var version = Version.class.getPackage().getImplementationVersion();

@@ -1,8 +1,7 @@
-/// The command line: `moldau start` and the commands for people.
+/// The entry point of the `moldau` executable.
 ///
-/// What lives here: one class per command, what they share (where the broker is, how a failure is
-/// said in one sentence), and `main`. What it may touch: `broker.app` to start a node, Kafka's own
-/// clients to talk to one. Who calls it: the launcher script of module `deploy`.
+/// [Main] selects a command from the subpackages, runs it and reports failures. Other modules add
+/// commands through [ExtraCommand]. The launcher script in the `deploy` module starts it.
 @NullMarked
 package io.moldau.cli;
 

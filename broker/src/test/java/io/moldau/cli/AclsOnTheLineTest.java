@@ -36,7 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// `moldau acls` on a node whose nameless clients may change the rules, and not read.
+/// `moldau acls` against a node that allows anonymous clients to access resources without ACLs,
+/// including the cluster.
 class AclsOnTheLineTest {
     @TempDir static Path folder;
     private static BrokerNode node;
@@ -97,20 +98,20 @@ class AclsOnTheLineTest {
     @Test
     void explainsWhichRuleDecidesOrWhichIsMissing() {
         assertThat(run("acls allow --principal edu --operation Read --topic shop- --prefixed"))
-                .isEqualTo("Allowed User:edu to Read topics that begin with shop-.\n");
+                .isEqualTo("Allowed User:edu to Read topics with the prefix shop-.\n");
 
         assertThat(run("acls explain --principal edu --operation Read --topic shop-orders"))
                 .isEqualTo(
-                        "User:edu may Read topic shop-orders: a rule allows Read to User:edu on topics that begin with shop-.\n");
+                        "User:edu may Read topic shop-orders: an ACL allows Read to User:edu on topics with the prefix shop-.\n");
         var missing = run("acls explain --principal edu --operation Write --topic shop-orders");
         assertThat(missing)
                 .startsWith("User:edu may not Write topic shop-orders")
                 .endsWith(
                         "  moldau acls allow --principal User:edu --operation Write --topic shop-orders\n");
         assertThat(run("acls explain --principal root --operation Write --topic shop-orders"))
-                .contains("User:root may Write topic shop-orders: it is an admin");
+                .contains("User:root may Write topic shop-orders: the principal is an admin user");
 
-        // The line does what it says.
+        // The suggested command grants the permission.
         run(missing.lines().toList().getLast().strip().substring("moldau ".length()));
         assertThat(run("acls explain --principal edu --operation Write --topic shop-orders"))
                 .startsWith("User:edu may Write");
@@ -123,7 +124,7 @@ class AclsOnTheLineTest {
         assertThat(run("acls allow" + rule + "edu"))
                 .isEqualTo("Allowed User:spark to CreateTokens user User:edu.\n");
         assertThat(run("acls explain" + rule + "User:edu"))
-                .startsWith("User:spark may CreateTokens user User:edu: a rule allows");
+                .startsWith("User:spark may CreateTokens user User:edu: an ACL allows");
     }
 
     @Test

@@ -12,9 +12,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The names that boards and alerts ask for are on the page of a node that has a topic and a group.
+/// The metrics that dashboards and alerts query are exported by a node that has a topic and a
+/// group.
 class BoardsTest {
-    /// What Strimzi's boards for Kafka, KRaft and the exporter query, and Grafana's 7589.
+    /// The metrics in Strimzi's dashboards for Kafka, KRaft and kafka_exporter, and in Grafana
+    /// dashboard 7589.
     private static final String ASKED_FOR_BY_OTHERS =
             """
             jvm_gc_collection_seconds_count jvm_gc_collection_seconds_sum jvm_memory_bytes_used
@@ -114,7 +116,7 @@ class BoardsTest {
 
         names.removeAll(told);
 
-        // What an alert is about may have no value while all is well.
+        // The metric of an alert may have no series while the cluster is healthy.
         assertThat(announced).containsAll(names);
     }
 

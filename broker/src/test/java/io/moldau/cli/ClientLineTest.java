@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What the banner tells a person to type.
+/// The connection options in the example commands of the startup banner.
 class ClientLineTest {
     @ParameterizedTest
     @CsvSource(

@@ -82,7 +82,7 @@ class ClientMetricsTest {
         }
     }
 
-    /// One that was told at its start that nobody asks would not come back to it.
+    /// A client that received an empty subscription at startup must still pick up a later one.
     @Test
     void aClientThatWasAskedForNothingHearsOfItWhenItIsAskedForMore() throws Exception {
         subscribe("");

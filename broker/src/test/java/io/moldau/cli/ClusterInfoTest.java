@@ -21,7 +21,7 @@ class ClusterInfoTest {
             // then
             assertThat(text)
                     .contains(
-                            "Days left of the certificate that ends first: 1 (node 1, listener SSL).\n");
+                            "Days until the first certificate expires: 1 (node 1, listener SSL).\n");
             assertThat(json)
                     .contains("\"certificateDaysLeft\":1")
                     .contains("\"nodesWithoutAccessRules\":[]");
@@ -51,8 +51,7 @@ class ClusterInfoTest {
 
         assertThat(security.sentences())
                 .containsExactly(
-                        "The certificate of node 1 for listener SSL has ended.",
-                        "Everybody may do everything on node 2: start it with authorizer.class.name,"
-                                + " as node 1.");
+                        "The certificate of node 1 for listener SSL has expired.",
+                        "ACLs are not enforced on node 2: set authorizer.class.name as on node 1.");
     }
 }

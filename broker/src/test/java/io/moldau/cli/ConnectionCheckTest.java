@@ -132,7 +132,7 @@ class ConnectionCheckTest {
                 "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=GSSAPI | sasl.mechanism is GSSAPI",
                 "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=PLAIN | enabled mechanisms are [SCRAM-SHA-512]",
                 "SASL_PLAINTEXT | topics list USER NAMELESS | must set username and password",
-                "SASL_PLAINTEXT | topics list GUESS | refused the login",
+                "SASL_PLAINTEXT | topics list GUESS | Authentication failed (",
                 "SASL_PLAINTEXT | topics list USER TRUST | does not use TLS",
                 "PLAINTEXT | topics list TRUST | does not use TLS",
                 "PLAINTEXT | topics list USER | does not use SASL",

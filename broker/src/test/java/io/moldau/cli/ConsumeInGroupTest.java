@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `moldau consume --group` on a node: what one reader was shown, the next one is not, and all the
-/// rest it is.
+/// `moldau consume --group`: the next consumer receives exactly the records that the previous one
+/// did not print.
 class ConsumeInGroupTest {
     private static final int RECORDS = 1500;
     private static final List<String> ALL =
@@ -161,7 +161,7 @@ class ConsumeInGroupTest {
             write(new byte[] {(byte) b}, 0, 1);
         }
 
-        /// One record that it does not read any more is taken by the pipe before that is closed.
+        /// The pipe buffers one more record, which is never read, before it is closed.
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             var text = new String(bytes, offset, length, StandardCharsets.UTF_8);

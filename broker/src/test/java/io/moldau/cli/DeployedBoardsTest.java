@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// What `deploy/monitoring` gives to Prometheus and Grafana is what `moldau generate` prints.
+/// The files in `deploy/monitoring` match the output of `moldau generate`.
 class DeployedBoardsTest {
     private static final Path FOLDER = Path.of("..", "deploy", "monitoring");
     private static final String RULES =
@@ -20,7 +20,7 @@ class DeployedBoardsTest {
             spec:
             """;
 
-    /// `-Dmoldau.docs.write` writes the file anew.
+    /// `-Dmoldau.docs.write` regenerates the file.
     private static void assertDeployed(String file, String printed) throws IOException {
         var path = FOLDER.resolve(file);
         if (System.getProperty("moldau.docs.write") != null) {

@@ -48,7 +48,7 @@ class GroupHistoryTest {
         try (var node = node()) {
             node.run("topics", "create", "orders", "-p", "1");
             node.produce("orders", 0, false);
-            // A cluster is a moment old before it remembers.
+            // A new cluster keeps no history for a short time after it starts.
             await().untilAsserted(() -> node.run("groups", "history", "billing"));
             node.commit("billing", "orders", 4);
             aheadMs.addAndGet(TimeUnit.MINUTES.toMillis(2));
@@ -84,6 +84,6 @@ class GroupHistoryTest {
         assertThat(past.at(2_000, List.of())).isEqualTo(Map.of(ZERO, 20L));
         assertThat(past.at(2_000, List.of(one))).isEmpty();
         assertThatThrownBy(() -> past.at(999, List.of()))
-                .hasMessageContaining("the oldest place is was@1970-01-01T00:00:01Z");
+                .hasMessageContaining("the oldest entry is was@1970-01-01T00:00:01Z");
     }
 }

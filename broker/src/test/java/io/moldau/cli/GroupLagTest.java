@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is told of how far a group is behind, at `/metrics` and by `moldau groups describe`.
+/// Consumer lag as reported by `/metrics` and by `moldau groups describe`.
 class GroupLagTest {
     private static final long HOUR_MS = 3_600_000;
 

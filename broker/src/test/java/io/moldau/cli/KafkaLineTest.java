@@ -62,6 +62,6 @@ class KafkaLineTest {
         assertThatThrownBy(() ->
                         new KafkaLine(List.of("kafka-topics", "--list", "--frobnicate", "1"))
                                 .translated())
-                .hasMessage("--frobnicate has no counterpart here; see: moldau topics --help");
+                .hasMessage("--frobnicate is not supported; see: moldau topics --help");
     }
 }

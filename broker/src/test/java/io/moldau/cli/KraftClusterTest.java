@@ -106,7 +106,7 @@ class KraftClusterTest {
             eventually(() -> assertThat(status(1, "/safe-to-stop")).isEqualTo(200));
             eventually(() ->
                     assertThat(run("cluster upgrade status", 4))
-                            .contains("Nothing is to be finalized"));
+                            .contains("There is nothing to finalize"));
 
             int leader = quorum(admin).leaderId();
             int other = leader % 3 + 1;
@@ -153,7 +153,7 @@ class KraftClusterTest {
             assertThat(voters(admin)).containsExactly(1);
             var session = new Session(InputStream.nullInputStream(), System.out, System.err, false);
             assertThat(new Banner(nodes.node(1).config(), nodes.node(1)).text(session))
-                    .contains("votes (controller only)")
+                    .contains("this node is a voter (controller only)")
                     .doesNotContain("moldau produce");
         }
     }

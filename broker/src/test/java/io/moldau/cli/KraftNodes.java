@@ -101,7 +101,7 @@ final class KraftNodes implements AutoCloseable {
         settings.put(id, own);
     }
 
-    /// Starts the nodes concurrently and returns when all of them serve.
+    /// Starts the nodes concurrently and returns when all of them are ready.
     void start(int... ids) {
         var starts =
                 IntStream.of(ids)

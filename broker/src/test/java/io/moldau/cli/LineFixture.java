@@ -14,11 +14,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// A node, and lines that are typed for it.
+/// Starts a node in this process and runs `moldau` commands against it.
 final class LineFixture implements AutoCloseable {
     private final BrokerNode node;
 
-    /// @param folder for the node's data
+    /// @param folder the node's data directory
     LineFixture(Path folder) {
         var settings =
                 Map.of(
@@ -34,7 +34,7 @@ final class LineFixture implements AutoCloseable {
         return "127.0.0.1:" + node.listeners().getFirst().port();
     }
 
-    /// Runs a line that succeeds, and returns the lines that it prints.
+    /// Runs a command, asserts that it succeeds, and returns its output lines.
     List<String> run(String line) {
         var out = new ByteArrayOutputStream();
         run(new Session(InputStream.nullInputStream(), printingTo(out), System.err, false), line);

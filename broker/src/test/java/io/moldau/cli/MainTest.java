@@ -32,7 +32,7 @@ class MainTest {
         assertThat(status).isEqualTo(ExitStatus.FAILURE);
         assertThat(text(err))
                 .isEqualTo(
-                        "moldau: No broker answers at 127.0.0.1:%s (Connection refused): is it running? Start one with: moldau start\n"
+                        "moldau: Cannot connect to a broker at 127.0.0.1:%s (Connection refused). If none is running, start one with: moldau start\n"
                                 .formatted(closedPort));
         assertThat(Duration.between(begin, Instant.now())).isLessThan(Duration.ofSeconds(3));
     }

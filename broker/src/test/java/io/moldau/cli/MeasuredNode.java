@@ -27,7 +27,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// A node in this process with its operator's port, and what one does with it.
+/// A node in this process with an admin endpoint, and helpers to produce, commit, scrape metrics
+/// and run commands.
 final class MeasuredNode implements AutoCloseable {
     private final BrokerNode node;
     private final int adminPort;
@@ -79,7 +80,7 @@ final class MeasuredNode implements AutoCloseable {
         return settings;
     }
 
-    /// Ten records, of `ageMs`, into the first partition.
+    /// Produces ten records to partition 0, with timestamps `ageMs` in the past.
     void produce(String topic, long ageMs, boolean inTransaction) {
         var more = new HashMap<String, String>();
         if (inTransaction) {
@@ -101,7 +102,7 @@ final class MeasuredNode implements AutoCloseable {
         }
     }
 
-    /// Has a group go on at `offset` of the first partition.
+    /// Commits `offset` for partition 0.
     void commit(String group, String topic, long offset) throws Exception {
         try (var admin = admin()) {
             admin.alterConsumerGroupOffsets(
@@ -112,7 +113,7 @@ final class MeasuredNode implements AutoCloseable {
         }
     }
 
-    /// The lines of `/metrics`.
+    /// Returns the lines of `/metrics`.
     List<String> metrics() throws IOException {
         try (var page =
                 URI.create("http://127.0.0.1:%s/metrics".formatted(adminPort))
@@ -122,7 +123,7 @@ final class MeasuredNode implements AutoCloseable {
         }
     }
 
-    /// What a command prints that succeeds.
+    /// Runs a command against the node, asserts that it succeeds, and returns its output.
     String run(String... line) {
         var words = new ArrayList<>(List.of(line));
         words.addAll(List.of("-b", broker()));

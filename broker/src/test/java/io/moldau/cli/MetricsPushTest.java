@@ -27,11 +27,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that sends its metrics to an OpenTelemetry collector.
+/// A node that exports its metrics to an OpenTelemetry collector.
 class MetricsPushTest {
     @TempDir Path folder;
 
-    /// The latest metrics by their names.
+    /// The latest received metrics, by name.
     private final Map<String, Metric> taken = new ConcurrentHashMap<>();
 
     private volatile byte[] response = {};
@@ -89,7 +89,7 @@ class MetricsPushTest {
                         "100"));
     }
 
-    /// What `/metrics` has values of.
+    /// Returns the names of the metrics that have a value in `/metrics`.
     private static Set<String> onThePage(MeasuredNode node) throws IOException {
         var lines = node.metrics();
         var values =
@@ -160,7 +160,7 @@ class MetricsPushTest {
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try (var node = node()) {
             await().until(() -> log.toString(StandardCharsets.UTF_8).contains("nobody takes"));
-            node.run("topics", "create", "orders", "-p", "1"); // Meanwhile it tries again.
+            node.run("topics", "create", "orders", "-p", "1"); // The node retries in the meantime.
 
             collector = listening(port);
 

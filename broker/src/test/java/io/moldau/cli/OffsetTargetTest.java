@@ -26,6 +26,6 @@ class OffsetTargetTest {
     void saysWhatNamesNoPlace(String text) {
         assertThatThrownBy(() -> OffsetTarget.parse(text))
                 .isInstanceOf(CliException.class)
-                .hasMessageMatching(".* is no (place in a topic|time); .*");
+                .hasMessageMatching(".* is not a valid (position|time); .*");
     }
 }

@@ -11,13 +11,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A group that nobody has been in for six days and a half.
+/// A group that has been empty for six and a half days.
 class OffsetsLeftTest {
     private static final long ALMOST_A_WEEK_MS = TimeUnit.HOURS.toMillis(6 * 24 + 12);
 
     @TempDir Path folder;
 
-    /// The system's, and ahead of it when it is told so.
+    /// Returns the system clock, with the wall time advanced by `aheadMs`.
     private static Clock clock(AtomicLong aheadMs) {
         return new Clock() {
             @Override
@@ -48,10 +48,10 @@ class OffsetsLeftTest {
                             .anyMatch(line ->
                                     line.matches(
                                             "moldau_consumergroup_offsets_expire_seconds\\{consumergroup=\"billing\"} 4\\d{4}\\.\\d+")));
-            assertThat(before).doesNotContain("forgotten");
+            assertThat(before).doesNotContain("expire");
             assertThat(node.run("groups", "describe", "billing"))
                     .contains(
-                            "1 of its offsets is forgotten in 11 hours, unless a member reads on.");
+                            "1 of its offsets expires in 11 hours unless a member resumes consuming.");
             assertThat(node.run("groups", "describe", "billing", "--format", "json"))
                     .containsPattern("\"offsetsExpireInMs\":4\\d{7}\\b");
         }

@@ -28,7 +28,7 @@ class OlderFlagsTest {
                 OlderFlags.advice(words.stream().map(word -> word.replace('\u00a0', ' ')).toList());
 
         assertThat(advice)
-                .hasValueSatisfying(sentence -> assertThat(sentence).endsWith("Type: " + answer));
+                .hasValueSatisfying(sentence -> assertThat(sentence).endsWith("Use: " + answer));
     }
 
     @Test

@@ -33,7 +33,7 @@ class StartUpCacheTest {
         assertThat(making.waitFor(30, TimeUnit.SECONDS)).isTrue();
         assertThat(process).isPresent();
         assertThat(descendants).isNotEmpty();
-        // What was ended is there until the system has counted it.
+        // A killed process counts as alive until it is reaped.
         await().until(() -> descendants.stream().noneMatch(ProcessHandle::isAlive));
         assertThat(folder.toFile().list()).containsExactlyInAnyOrder("begun", "moldau");
     }

@@ -46,7 +46,6 @@ class StopOnMistakeTest {
         }
         assertThat(said.toString(StandardCharsets.UTF_8))
                 .isEqualTo(
-                        "moldau: Stopped at once by a mistake of its own: epoch fell from 5 to 3."
-                                + " Start it again, and please report this.\n");
+                        "moldau: Halted after an invariant violation: epoch fell from 5 to 3. Restart the node, and please report this bug.\n");
     }
 }

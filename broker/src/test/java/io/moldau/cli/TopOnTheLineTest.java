@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `moldau top` where there is no terminal.
+/// `moldau top` without a terminal.
 class TopOnTheLineTest {
     @TempDir Path folder;
 

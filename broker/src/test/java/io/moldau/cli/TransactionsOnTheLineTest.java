@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What `moldau` shows of transactions, and does to them, while a producer has some.
+/// `moldau transactions` and `moldau consume` with a transactional producer.
 class TransactionsOnTheLineTest {
     @TempDir static Path folder;
     private static LineFixture node;
@@ -40,7 +40,7 @@ class TransactionsOnTheLineTest {
             producer.initTransactions();
             send(producer, "orders", "kept");
             producer.commitTransaction();
-            send(producer, "orders", "taken back");
+            send(producer, "orders", "rolled back");
             producer.abortTransaction();
         }
 
@@ -50,7 +50,7 @@ class TransactionsOnTheLineTest {
 
         // then
         assertThat(committed).containsExactly("kept");
-        assertThat(all).containsExactly("kept", "taken back");
+        assertThat(all).containsExactly("kept", "rolled back");
     }
 
     @Test

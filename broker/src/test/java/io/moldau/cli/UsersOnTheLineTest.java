@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// `moldau users`, and the users that a node is started with.
+/// `moldau users`, and the users that are created at startup.
 class UsersOnTheLineTest {
     @TempDir Path folder;
     private BrokerNode node;
@@ -128,8 +128,7 @@ class UsersOnTheLineTest {
 
         assertThatThrownBy(() -> nowhere.read("edu", Map.of()))
                 .hasMessage(
-                        "No password for edu: name a file with --password-file, or set"
-                                + " MOLDAU_PASSWORD.");
+                        "No password for edu: specify a file with --password-file, or set MOLDAU_PASSWORD.");
         assertThat(nowhere.read("edu", Map.of("MOLDAU_PASSWORD", "secret"))).isEqualTo("secret");
     }
 }

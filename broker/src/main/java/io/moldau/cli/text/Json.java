@@ -4,7 +4,8 @@ import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
 
-/// Writes maps, lists, numbers, truth values and everything else as text in JSON, on one line.
+/// Serializes maps, iterables, numbers and booleans as single-line JSON. Any other value becomes a
+/// string.
 public final class Json {
     private Json() {}
 

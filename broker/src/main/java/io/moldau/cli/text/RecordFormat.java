@@ -11,15 +11,15 @@ import java.util.Locale;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 
-/// How one record is written: kcat's format strings.
+/// Formats a record with a kcat format string.
 ///
 /// | | |
 /// |---|---|
 /// | `%t %p %o` | topic, partition, offset |
-/// | `%k %s %h` | key, value, headers as `name=value,…`, byte for byte; nothing for null |
+/// | `%k %s %h` | key, value, headers as `name=value,…`, as raw bytes; empty for null |
 /// | `%K %S` | length of key and value in bytes, -1 for null |
 /// | `%R` | length of the value as four bytes, big-endian |
-/// | `%T` | time stamp in milliseconds |
+/// | `%T` | timestamp in milliseconds |
 /// | `%%` | a percent sign |
 /// | `\n \r \t \0 \\ \xHH` | that byte |
 ///
@@ -28,7 +28,7 @@ public final class RecordFormat {
     private static final String FIELDS = "tpoksKSRTh";
 
     sealed interface Part {
-        /// Bytes that stand in the format itself, each as one character of Latin-1.
+        /// Literal bytes of the format, each stored as one ISO 8859-1 character.
         record Literal(String bytes) implements Part {}
 
         record Field(char letter) implements Part {}
@@ -40,7 +40,7 @@ public final class RecordFormat {
         this.parts = List.copyOf(parts);
     }
 
-    /// @throws IllegalArgumentException one sentence about what in it is no format
+    /// @throws IllegalArgumentException the format is invalid; the message is for the user
     public static RecordFormat parse(String format) {
         var parts = new ArrayList<Part>();
         var literal = new LiteralBytes();
@@ -55,7 +55,7 @@ public final class RecordFormat {
                     parts.add(new Part.Field(letter));
                 } else {
                     throw new IllegalArgumentException(
-                            "%%%c is no field of a record; there are %s."
+                            "%%%c is not a valid format field; the fields are %s."
                                     .formatted(letter, "%t %p %o %k %s %h %K %S %R %T %%"));
                 }
             } else if (c == '\\') {
@@ -73,7 +73,7 @@ public final class RecordFormat {
     private static char after(String format, int index) {
         if (index + 1 >= format.length()) {
             throw new IllegalArgumentException(
-                    "The format ends after %c; write %c%c for the sign itself."
+                    "The format ends with %c; write %c%c for the literal character."
                             .formatted(
                                     format.charAt(index),
                                     format.charAt(index),
@@ -82,7 +82,7 @@ public final class RecordFormat {
         return format.charAt(index + 1);
     }
 
-    /// The format as it may be parsed again.
+    /// Returns a format string that parses to an equivalent format.
     @Override
     public String toString() {
         var text = new StringBuilder();
@@ -122,7 +122,7 @@ public final class RecordFormat {
             case 'S' -> writeText(Integer.toString(length(record.value())), out);
             case 'R' -> out.write(ByteBuffer.allocate(4).putInt(length(record.value())).array());
             case 'h' -> writeHeaders(record, out);
-            default -> throw new IllegalStateException("no field " + letter);
+            default -> throw new IllegalStateException("unknown field " + letter);
         }
     }
 
@@ -150,7 +150,7 @@ public final class RecordFormat {
         out.write(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// The bytes between two fields while the format is being read.
+    /// Accumulates the literal bytes between two fields during parsing.
     private static final class LiteralBytes {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
@@ -175,7 +175,7 @@ public final class RecordFormat {
                 }
                 default ->
                         throw new IllegalArgumentException(
-                                "\\%c is no escape; there are \\n \\r \\t \\0 \\\\ \\xHH."
+                                "\\%c is not a valid escape; the escapes are \\n \\r \\t \\0 \\\\ \\xHH."
                                         .formatted(letter));
             }
             return 1;
@@ -186,7 +186,7 @@ public final class RecordFormat {
             var digits = format.substring(index + 2, end);
             if (!digits.matches("[0-9a-fA-F]{2}")) {
                 throw new IllegalArgumentException(
-                        "\\x%s is no byte; write two hexadecimal digits, as in \\x0a."
+                        "\\x%s is not a valid byte; use two hexadecimal digits, such as \\x0a."
                                 .formatted(digits));
             }
             return Integer.parseInt(digits, 16);

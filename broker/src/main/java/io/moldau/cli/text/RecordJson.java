@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/// One record as one JSON object; bytes that are no UTF-8 stand as Base64 under `keyBase64`,
-/// `valueBase64`.
+/// Formats a record as a JSON object. A key or value that is not valid UTF-8 is written as Base64
+/// in `keyBase64` or `valueBase64`.
 public final class RecordJson {
     private RecordJson() {}
 

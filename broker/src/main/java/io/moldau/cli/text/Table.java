@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Rows under named columns: aligned text for people, objects with typed values for programs.
+/// A table that renders as aligned text or as JSON objects with typed values.
 ///
-/// A column is named as in JSON (`currentOffset`); people read it as `CURRENT-OFFSET`. A missing
-/// value is `-` here and `null` there. Numbers stand to the right.
+/// Columns are named as in JSON (`currentOffset`); the text header is `CURRENT-OFFSET`. A missing
+/// value is `-` in text and `null` in JSON. Numbers are right-aligned.
 public final class Table {
     private static final String GAP = "  ";
 
@@ -23,7 +23,7 @@ public final class Table {
         this.columns = List.of(columns);
     }
 
-    /// @param values one for each column, null for what is not known
+    /// @param values one for each column; null if the value is unknown
     public Table row(@Nullable Object... values) {
         if (values.length != columns.size()) {
             throw new IllegalArgumentException(
@@ -41,7 +41,7 @@ public final class Table {
         return rows.isEmpty();
     }
 
-    /// One map a row, its keys in column order.
+    /// Returns one map per row, with the keys in column order.
     public List<Map<String, Object>> asObjects() {
         var objects = new ArrayList<Map<String, Object>>();
         for (var row : rows) {
@@ -54,7 +54,7 @@ public final class Table {
         return objects;
     }
 
-    /// @param heading dresses the head line
+    /// @param heading applies a style to the header line
     public String asText(UnaryOperator<String> heading) {
         int[] widths = new int[columns.size()];
         var head = columns.stream().map(Table::title).toList();
@@ -95,12 +95,12 @@ public final class Table {
         return cell.codePointCount(0, cell.length());
     }
 
-    /// `currentOffset` as `CURRENT-OFFSET`.
+    /// Converts `currentOffset` to `CURRENT-OFFSET`.
     private static String title(String column) {
         return column.replaceAll("([a-z])([A-Z])", "$1-$2").toUpperCase(Locale.ROOT);
     }
 
-    /// A cell stays on its line whatever a broker or a client put into it.
+    /// Replaces control characters, so that text from a broker or a client cannot break the row.
     private static String cell(Object value) {
         return switch (value) {
             case null -> "-";
@@ -109,7 +109,7 @@ public final class Table {
         };
     }
 
-    /// The text with a replacement for each control character.
+    /// Returns the text with each control character replaced.
     public static String printable(String text) {
         return ControlCharacters.replace(text);
     }

@@ -1,7 +1,8 @@
-/// How the command line writes: tables, JSON, record format strings.
+/// Output formatting for the command line: tables, JSON, record format strings and the filtering of
+/// control characters.
 ///
-/// What lives here: pure functions from values to text. What it may touch: the JDK and Kafka's
-/// `ConsumerRecord`. Who calls it: the commands, and the log's JSON layout.
+/// The commands use this package, and the admin endpoint uses [Json]. It depends only on the JDK
+/// and on Kafka's client library.
 @NullMarked
 package io.moldau.cli.text;
 

@@ -1,5 +1,7 @@
 package io.moldau.cli.top;
 
-/// @param name for programs
-/// @param title for people
+/// A column of a [Sheet].
+///
+/// @param name the JSON field name
+/// @param title the header on the screen
 record Column(String name, String title, Unit unit) {}

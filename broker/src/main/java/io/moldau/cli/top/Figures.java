@@ -2,7 +2,7 @@ package io.moldau.cli.top;
 
 import org.jspecify.annotations.Nullable;
 
-/// Numbers as they stand in a sheet, for people and programs.
+/// Rounds metric values for both the screen and JSON. Missing and non-finite values become null.
 final class Figures {
     private static final double TENTHS = 10;
 
@@ -12,7 +12,7 @@ final class Figures {
         return value == null || !Double.isFinite(value) ? null : (Object) Math.round(value);
     }
 
-    /// To a tenth, so that little is not nothing.
+    /// Rounds to one decimal place, so that a low rate is not shown as zero.
     static @Nullable Object tenths(@Nullable Double value) {
         return value == null || !Double.isFinite(value)
                 ? null

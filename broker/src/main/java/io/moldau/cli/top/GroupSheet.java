@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A row for each group, or for each partition that one group reads.
+/// Builds the table of groups, and the table of the partitions that one group consumes.
 final class GroupSheet {
     private static final Column BEHIND = new Column("lag", "LAG", Unit.COUNT);
     private static final Column AGE = new Column("lagSeconds", "OLDEST", Unit.SECONDS);

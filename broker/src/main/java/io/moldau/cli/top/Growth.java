@@ -6,15 +6,15 @@ import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-/// What grew between two readings, a second.
+/// Computes per-second rates between two scrapes.
 record Growth(Reading earlier, Reading later) {
     private double seconds() {
         double nanos = Math.max(1, later.atNanos() - earlier.atNanos());
         return nanos / TimeUnit.SECONDS.toNanos(1);
     }
 
-    /// @param counter read from a node's page
-    /// @return empty where the node did not answer both times
+    /// @param counter extracts the counter from a node's metrics
+    /// @return empty unless the node responded to both scrapes
     OptionalDouble ofNode(int nodeId, ToDoubleFunction<MetricsPage> counter) {
         var now = later.page(nodeId);
         var before = earlier.page(nodeId);
@@ -25,7 +25,7 @@ record Growth(Reading earlier, Reading later) {
                                 / seconds());
     }
 
-    /// Rows of a counter that every node has, added up.
+    /// Returns the rate of each series of a counter, summed over all nodes.
     Map<Map<String, String>, Double> ofCounter(String counter) {
         var rows = new HashMap<Map<String, String>, Double>();
         for (var node : later.nodes()) {
@@ -43,7 +43,8 @@ record Growth(Reading earlier, Reading later) {
         return rows;
     }
 
-    /// Offsets, which the leaders tell; those of partitions that were told both times.
+    /// Returns the rate of each series of an offset gauge, which the partition's leader reports. A
+    /// series must be present in both scrapes.
     Map<Map<String, String>, Double> ofOffsets(String gauge) {
         var before = earlier.all(gauge);
         var rows = new HashMap<Map<String, String>, Double>();
@@ -56,7 +57,7 @@ record Growth(Reading earlier, Reading later) {
         return rows;
     }
 
-    /// A node that was started anew counts from zero.
+    /// A counter that decreased was reset by a restart of the node.
     private static double grown(double before, double now) {
         return now < before ? now : now - before;
     }

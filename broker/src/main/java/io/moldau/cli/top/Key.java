@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What a person may type. Letters stand for themselves.
+/// A key press. A letter is named by itself.
 public record Key(String name) {
     public static final Key QUIT = new Key("q");
 
@@ -18,7 +18,7 @@ public record Key(String name) {
 
     private static final char ESCAPE = '\u001b';
 
-    /// What terminals send behind the escape character.
+    /// The escape sequences of special keys, without the leading escape character.
     private static final Map<String, Key> SEQUENCES =
             Map.of(
                     "[A", UP, "OA", UP, "[B", DOWN, "OB", DOWN, "[5~", PAGE_UP, "[6~", PAGE_DOWN,
@@ -35,7 +35,8 @@ public record Key(String name) {
         };
     }
 
-    /// @param typed what came in one piece, so that the escape key and a sequence are told apart
+    /// @param typed the bytes of one read, which distinguishes the escape key from an escape
+    ///     sequence
     public static List<Key> parse(byte[] typed, int length) {
         var text = new String(typed, 0, length, StandardCharsets.ISO_8859_1);
         var keys = new ArrayList<Key>();

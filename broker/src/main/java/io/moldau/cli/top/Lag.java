@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How far a group is with a partition.
+/// The lag and the consumption rate of a group in one partition.
 record Lag(
         String group,
         String topic,

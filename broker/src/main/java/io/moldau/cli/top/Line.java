@@ -2,7 +2,7 @@ package io.moldau.cli.top;
 
 /// A line of the screen, without control characters.
 public record Line(String text, Style style) {
-    /// How it looks, where colours are allowed.
+    /// The appearance of the line if colors are enabled.
     public enum Style {
         PLAIN,
         HEAD,
@@ -15,7 +15,7 @@ public record Line(String text, Style style) {
         return new Line(text, other);
     }
 
-    /// Cut to a terminal's width.
+    /// Truncates the line to the width of the terminal.
     Line within(int width) {
         return text.codePointCount(0, text.length()) <= width
                 ? this

@@ -2,7 +2,7 @@ package io.moldau.cli.top;
 
 import java.util.Set;
 
-/// The names under which nodes tell what is shown here.
+/// The names of the metrics that `moldau top` uses.
 final class Metrics {
     static final String REQUESTS = "moldau_request_seconds_count";
     static final String REQUEST_STEPS = "moldau_request_seconds_bucket";

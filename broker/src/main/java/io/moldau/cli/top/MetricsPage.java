@@ -5,15 +5,15 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/// A node's `/metrics`, as far as somebody wants to know it.
+/// The metrics that `moldau top` uses, parsed from one node's `/metrics` response.
 public final class MetricsPage {
     private final Map<String, Map<Map<String, String>, Double>> values = new HashMap<>();
 
     private MetricsPage() {}
 
-    /// Leaves out what no sheet tells: a large node's page has much of it.
+    /// Skips all other metrics, of which a large node has many.
     ///
-    /// @param lines in Prometheus' text format
+    /// @param lines in the Prometheus text format
     public static MetricsPage parse(Collection<String> lines) {
         var page = new MetricsPage();
         for (var line : lines) {
@@ -52,7 +52,7 @@ public final class MetricsPage {
         values.computeIfAbsent(name, _ -> new HashMap<>()).put(Map.copyOf(labels), number(number));
     }
 
-    /// @return where the line goes on behind the closing quote
+    /// @return the index after the closing quote
     private static int unquote(String line, int begin, StringBuilder into) {
         int at = begin;
         for (; line.charAt(at) != '"'; at++) {
@@ -74,22 +74,22 @@ public final class MetricsPage {
         };
     }
 
-    /// Whose page it is; empty for a node that leads nothing.
+    /// Returns the id of the node that reported the metrics, or empty if it leads no partition.
     public OptionalInt nodeId() {
         return all(Metrics.LEADER).values().stream().mapToInt(Double::intValue).findFirst();
     }
 
-    /// By their labels.
+    /// Returns the values of all series of a metric, by labels.
     Map<Map<String, String>, Double> all(String name) {
         return values.getOrDefault(name, Map.of());
     }
 
-    /// Of all rows; 0 where there are none.
+    /// Returns the sum of all series of a metric, or 0 if it has none.
     double sum(String name) {
         return all(name).values().stream().mapToDouble(Double::doubleValue).sum();
     }
 
-    /// Of the row without labels.
+    /// Returns the value of the series without labels, or NaN if there is none.
     double value(String name) {
         return all(name).getOrDefault(Map.of(), Double.NaN);
     }

@@ -2,11 +2,11 @@ package io.moldau.cli.top;
 
 import org.jspecify.annotations.Nullable;
 
-/// What one node told.
+/// The result of scraping one node.
 ///
-/// @param alive the controller counts on it
-/// @param page null when it could not be asked
-/// @param refusal why it could not be, as a sentence
+/// @param alive whether the node is unfenced
+/// @param page null if the node is fenced or the scrape failed
+/// @param refusal the error message if the scrape failed
 public record NodeReading(
         int id,
         String address,

@@ -6,7 +6,7 @@ import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A row for each node, whether it answers or not.
+/// Builds the table of nodes, including those that do not respond.
 final class NodeSheet {
     private static final List<Column> COLUMNS =
             List.of(
@@ -73,7 +73,7 @@ final class NodeSheet {
         return grown.isPresent() ? whole(grown.getAsDouble()) : null;
     }
 
-    /// Of the fullest disk.
+    /// Returns the free space of the disk that has the least.
     private static @Nullable Object diskFree(MetricsPage page) {
         OptionalDouble least =
                 page.all(Metrics.DISK_FREE).values().stream().mapToDouble(v -> v).min();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the leader of a partition tells of it.
+/// The metrics of one partition, as reported by its leader.
 record Partition(
         String topic,
         int index,

@@ -3,7 +3,7 @@ package io.moldau.cli.top;
 import java.util.Arrays;
 import java.util.List;
 
-/// A row for each of some partitions.
+/// Builds a table of partitions.
 final class PartitionSheet {
     private static final List<Column> COLUMNS =
             List.of(

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// What is wrong at this moment, the worst first. The bounds are those of `moldau generate alerts`,
-/// without its patience.
+/// Lists the cluster's current problems, the most severe first. The thresholds are those of
+/// `moldau generate alerts`, but they apply immediately, without the alerts' `for` durations.
 final class Problems {
     private static final double IDLE_MIN = 0.3;
     private static final double LIMIT_SHARE = 0.8;
@@ -35,20 +35,20 @@ final class Problems {
     }
 
     private void cluster() {
-        count(Metrics.OFFLINE, "nobody leads: they can be neither written nor read");
+        count(Metrics.OFFLINE, "have no leader: they cannot be written or read");
         var refusing =
                 reading.all(Metrics.TOO_FEW_IN_SYNC).entrySet().stream()
                         .filter(row -> row.getValue() > 0)
                         .map(row -> row.getKey().get("topic"))
                         .collect(Collectors.toCollection(TreeSet::new));
         if (!refusing.isEmpty()) {
-            sentences.add("Too few replicas are in sync for acks=all: " + some(refusing));
+            sentences.add("Topics under min ISR reject acks=all: " + some(refusing));
         }
         if (reading.nodes().stream().allMatch(node -> node.page() != null)
                 && reading.sum(Metrics.CONTROLLERS) == 0) {
-            sentences.add("There is no controller: the metadata cannot be changed");
+            sentences.add("There is no active controller: the metadata cannot be changed");
         }
-        count(Metrics.UNDER_REPLICATED, "have a replica out of sync");
+        count(Metrics.UNDER_REPLICATED, "have an out-of-sync replica");
     }
 
     private void count(String metric, String what) {
@@ -66,7 +66,7 @@ final class Problems {
     private void node(NodeReading node) {
         var name = "Node " + node.id();
         if (!node.alive()) {
-            sentences.add(name + " is away");
+            sentences.add(name + " is fenced");
         } else if (node.refusal() != null) {
             sentences.add(Table.printable(node.refusal()).replaceFirst("\\.$", ""));
         }
@@ -78,7 +78,7 @@ final class Problems {
 
     private void disks(String name, MetricsPage page) {
         if (page.sum(Metrics.FAILED_DISKS) > 0) {
-            sentences.add(name + " has a data directory that failed");
+            sentences.add(name + " has a failed data directory");
         }
         page.all(Metrics.DISK_FREE)
                 .forEach((directory, free) -> {
@@ -93,23 +93,23 @@ final class Problems {
                                                 Table.printable(
                                                         directory.getOrDefault(
                                                                 "directory", "a disk")),
-                                                full ? ": producers are refused" : ""));
+                                                full ? ": produce requests are rejected" : ""));
                     }
                 });
     }
 
     private void limits(String name, MetricsPage page) {
         if (page.value(Metrics.IDLE) < IDLE_MIN) {
-            sentences.add(name + " is busy: the partitions' threads have little time left");
+            sentences.add(name + " is busy: the shard threads have little idle time");
         }
         if (page.value(Metrics.OPEN_FILES) > LIMIT_SHARE * page.value(Metrics.OPEN_FILES_MAX)
                 || page.sum(Metrics.CONNECTIONS)
                         > LIMIT_SHARE * page.value(Metrics.CONNECTIONS_MAX)) {
-            sentences.add(name + " is close to its limit of open files and connections");
+            sentences.add(name + " is close to its limit of open files or connections");
         }
     }
 
-    /// Groups without members are meant to be at rest.
+    /// The lag of a group without members is expected and is not reported.
     private void groups(List<Lag> lags) {
         var members = reading.all(Metrics.MEMBERS);
         var active =

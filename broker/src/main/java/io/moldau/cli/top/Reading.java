@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What all nodes told at one moment.
+/// The result of scraping all nodes at one time.
 public record Reading(long atNanos, LocalTime time, List<NodeReading> nodes) {
     List<MetricsPage> pages() {
         return nodes.stream().map(NodeReading::page).filter(page -> page != null).toList();
@@ -19,8 +19,9 @@ public record Reading(long atNanos, LocalTime time, List<NodeReading> nodes) {
                 .map(NodeReading::page);
     }
 
-    /// Rows of which each has one node that tells it, a partition's leader for one. While it moves
-    /// two may.
+    /// Merges the series of a metric that one node reports for each label set, such as a
+    /// partition's leader. During a leader change two nodes may report a series; the larger value
+    /// is used.
     Map<Map<String, String>, Double> all(String name) {
         var rows = new HashMap<Map<String, String>, Double>();
         pages().forEach(page -> page.all(name).forEach((row, v) -> rows.merge(row, v, Math::max)));

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A row for each kind of request that came lately: how many, and how long they took.
+/// Builds the table of request types, with their rate and latency between two scrapes.
 final class RequestSheet {
     private static final List<Column> COLUMNS =
             List.of(
@@ -49,7 +49,7 @@ final class RequestSheet {
         return end.equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(end);
     }
 
-    /// As Prometheus' `histogram_quantile`: evenly spread within a step.
+    /// Interpolates linearly within a bucket, like `histogram_quantile` in Prometheus.
     private static @Nullable Object quantileMs(SortedMap<Double, Double> upTo, double share) {
         double wanted = upTo.get(upTo.lastKey()) * share;
         double start = 0;

@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// The screen's text, from what is known, what is wanted and the room there is.
+/// Renders the screen from a snapshot, the selected view and the terminal size.
 public final class Screen {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
     private static final Line EMPTY = new Line("", Style.PLAIN);
     private static final int PROBLEMS_SHARE = 4;
 
-    /// Of a section in the overview: an empty line, its head and a row.
+    /// The minimum height of a section in the overview: a blank line, the header and one row.
     private static final int SECTION_ROWS_MIN = 3;
 
     private static final int REQUESTS_MAX = 5;
@@ -30,7 +30,7 @@ public final class Screen {
         this.size = size;
     }
 
-    /// @return no more and no longer lines than fit
+    /// @return lines that fit the height and width of the terminal
     public static List<Line> lines(Snapshot snapshot, View view, Size size) {
         var screen = new Screen(snapshot, view, size);
         screen.top(Math.max(1, size.rows() / PROBLEMS_SHARE));
@@ -42,7 +42,7 @@ public final class Screen {
         return screen.fitted();
     }
 
-    /// The whole page, for those who have no terminal.
+    /// Renders all sections in full, for non-interactive output.
     public static String text(Snapshot snapshot) {
         var screen = new Screen(snapshot, View.OVERVIEW, new Size(0, Integer.MAX_VALUE));
         screen.top(Integer.MAX_VALUE);
@@ -66,7 +66,7 @@ public final class Screen {
                                         count(Section.GROUPS, "group")),
                         Style.PLAIN));
         if (problems.isEmpty()) {
-            lines.add(new Line("Nothing is wrong.", Style.DIM));
+            lines.add(new Line("No problems detected.", Style.DIM));
         }
         int shown = problems.size() <= problemsMax ? problems.size() : problemsMax - 1;
         problems.stream()
@@ -82,8 +82,8 @@ public final class Screen {
         return rows == 1 ? "1 " + what : "%s %ss".formatted(rows, what);
     }
 
-    /// Each section gets its part of the room that is left, and the later ones what the earlier
-    /// ones do not need.
+    /// Divides the remaining height equally among the sections. Later sections get the lines that
+    /// earlier ones do not use.
     private void overview() {
         int left = Section.values().length;
         for (var section : Section.values()) {
@@ -104,7 +104,7 @@ public final class Screen {
         }
     }
 
-    /// The marked row is in sight.
+    /// Renders one section, scrolled so that the selected row is visible.
     private void section() {
         var sheet = view.sheet(snapshot);
         int chosen = view.chosenIndex(snapshot);
@@ -116,7 +116,7 @@ public final class Screen {
                                 .formatted(
                                         Table.printable(sheet.title()), sheet.rows().size(), order),
                         Style.PLAIN));
-        int room = Math.max(1, size.rows() - lines.size() - 2); // The head and the keys.
+        int room = Math.max(1, size.rows() - lines.size() - 2); // The header and the key help.
         int first =
                 Math.clamp((long) chosen - room / 2, 0, Math.max(0, sheet.rows().size() - room));
         var rows = SheetText.lines(sheet.part(first, room), size.columns());
@@ -136,9 +136,9 @@ public final class Screen {
     }
 
     private String keys() {
-        var sections = "q leave  n nodes  r requests  t topics  g groups";
+        var sections = "q quit  n nodes  r requests  t topics  g groups";
         return view.section() == null
                 ? sections
-                : sections + "  o overview  s sort  i invert  arrows, enter closer";
+                : sections + "  o overview  s sort  i invert  arrows, enter details";
     }
 }

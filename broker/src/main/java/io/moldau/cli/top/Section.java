@@ -2,7 +2,7 @@ package io.moldau.cli.top;
 
 import java.util.Locale;
 
-/// What the page has, in its order.
+/// The sections of the screen, in display order.
 public enum Section {
     NODES('n'),
     REQUESTS('r'),

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Rows under columns. The first column names the row.
+/// A table of `moldau top`. The first column identifies the row.
 ///
-/// @param order column by which it is sorted while nobody wants another one
+/// @param order the index of the default sort column
 record Sheet(String title, List<Column> columns, int order, List<List<@Nullable Object>> rows) {
     private static final Comparator<List<@Nullable Object>> BY_NAME =
             Comparator.comparing(row -> row.getFirst(), Sheet::compareNames);
 
-    /// Names as one counts and spells, and the largest of all other numbers first; or the other way
-    /// round.
+    /// Sorts text and node ids in ascending order and other numbers in descending order, unless
+    /// `reversed` is set.
     Sheet sorted(int column, boolean reversed) {
         Comparator<List<@Nullable Object>> order =
                 column == 0
@@ -41,13 +41,13 @@ record Sheet(String title, List<Column> columns, int order, List<List<@Nullable 
                 : one.toString().compareTo(other.toString());
     }
 
-    /// Those from `begin` on, `count` at most.
+    /// Returns at most `count` rows, starting at `begin`.
     Sheet part(int begin, int count) {
         int end = (int) Math.min(rows.size(), (long) begin + count);
         return new Sheet(title, columns, order, rows.subList(Math.min(begin, end), end));
     }
 
-    /// For programs: one map a row.
+    /// Returns one map per row, for JSON output.
     List<Map<String, @Nullable Object>> asObjects() {
         var objects = new ArrayList<Map<String, @Nullable Object>>();
         for (var row : rows) {

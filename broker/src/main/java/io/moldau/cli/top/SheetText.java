@@ -4,12 +4,13 @@ import io.moldau.cli.top.Line.Style;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes a sheet: its head, and a line for each row.
+/// Renders a table as a header line and one line for each row.
 final class SheetText {
     private static final String GAP = "  ";
     private static final String CUT = "…";
 
-    /// A long name must not push the numbers off the screen.
+    /// A cell is limited to half of the width, so that a long name does not push the numbers off
+    /// the screen.
     private static final int NAME_SHARE = 2;
 
     private final Sheet sheet;
@@ -24,8 +25,8 @@ final class SheetText {
         this.widths = new int[sheet.columns().size()];
     }
 
-    /// @param sheet the rows that are to be seen
-    /// @param width columns that do not fit are left out
+    /// @param sheet the visible rows
+    /// @param width the terminal width; columns that do not fit are omitted
     static List<Line> lines(Sheet sheet, int width) {
         return new SheetText(sheet, width).lines();
     }

@@ -1,4 +1,4 @@
 package io.moldau.cli.top;
 
-/// Of a terminal, in characters.
+/// The size of a terminal in characters.
 public record Size(int rows, int columns) {}

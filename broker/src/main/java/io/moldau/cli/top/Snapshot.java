@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// All that can be shown of one moment.
+/// The tables and problems that are derived from two consecutive scrapes.
 public final class Snapshot {
     private final Growth growth;
     private final List<String> problems;
@@ -21,19 +21,19 @@ public final class Snapshot {
         problems =
                 silence.isEmpty()
                         ? Problems.of(growth.later(), lags)
-                        : List.of("Nothing new since then: " + silence);
+                        : List.of("The data is stale: " + silence);
         sheets.put(Section.NODES, NodeSheet.of(growth));
         sheets.put(Section.REQUESTS, RequestSheet.of(growth));
         sheets.put(Section.TOPICS, TopicSheet.of(growth, partitions));
         sheets.put(Section.GROUPS, GroupSheet.of(growth.later(), lags));
     }
 
-    /// Rates are what grew from the `earlier` reading to the `later` one.
+    /// Computes the rates from the `earlier` scrape to the `later` one.
     public static Snapshot between(Reading earlier, Reading later) {
         return new Snapshot(new Growth(earlier, later), "");
     }
 
-    /// The same, while the cluster says nothing new.
+    /// Returns the same data, marked as stale because the latest scrape failed.
     public Snapshot outdated(String why) {
         return new Snapshot(growth, why);
     }
@@ -50,12 +50,12 @@ public final class Snapshot {
         return sheets.get(section);
     }
 
-    /// The partitions behind one row of a section.
+    /// Returns the partitions that belong to one row of a section.
     Sheet closer(Section section, Object name) {
         return switch (section) {
             case NODES ->
                     PartitionSheet.of(
-                            "Partitions that node %s leads".formatted(name),
+                            "Partitions led by node %s".formatted(name),
                             partitions.stream().filter(p -> name.equals(p.leader())).toList());
             case TOPICS ->
                     PartitionSheet.of(
@@ -63,13 +63,13 @@ public final class Snapshot {
                             partitions.stream().filter(p -> name.equals(p.topic())).toList());
             case GROUPS ->
                     GroupSheet.closer(
-                            "What group %s reads".formatted(name),
+                            "Partitions consumed by group %s".formatted(name),
                             lags.stream().filter(lag -> name.equals(lag.group())).toList());
             case REQUESTS -> sheet(section);
         };
     }
 
-    /// For programs.
+    /// Returns the snapshot for JSON output.
     public Map<String, Object> asObject() {
         var object = new LinkedHashMap<String, Object>();
         object.put("problems", problems);

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A row for each topic.
+/// Builds the table of topics.
 final class TopicSheet {
     private static final List<Column> COLUMNS =
             List.of(

@@ -5,8 +5,8 @@ import io.moldau.log.explain.Amounts;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// How the values of a column are written for people, and what room they have at least: columns
-/// that change their width with each reading cannot be read.
+/// The display format and minimum width of a column. The minimum keeps the width from changing with
+/// every refresh.
 enum Unit {
     TEXT(0),
     COUNT(4),

@@ -2,12 +2,12 @@ package io.moldau.cli.top;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a person wants to see.
+/// The state of the interactive display.
 ///
-/// @param section null for a little of each
+/// @param section null for the overview
 /// @param opened the row of the section whose partitions are shown
-/// @param chosen the row that is marked; the first one when it is not there
-/// @param column by which rows are sorted, or [#OWN_ORDER]
+/// @param chosen the selected row; the first row is selected if it does not exist
+/// @param column the index of the sort column, or [#OWN_ORDER]
 public record View(
         @Nullable Section section,
         @Nullable Object opened,
@@ -23,7 +23,7 @@ public record View(
         return new View(section, null, null, OWN_ORDER, false);
     }
 
-    /// @return what is wanted after a key was typed while this was shown of `snapshot`
+    /// @return the view after a key press while this view of `snapshot` was shown
     public View after(Key key, Snapshot snapshot) {
         for (var other : Section.values()) {
             if (key.equals(Key.of(other.key()))) {
@@ -50,7 +50,7 @@ public record View(
     private View back() {
         return opened == null
                 ? OVERVIEW
-                : new View(section, null, opened, OWN_ORDER, false); // Where it was.
+                : new View(section, null, opened, OWN_ORDER, false); // Select the opened row.
     }
 
     private View sortedBy(int other) {
@@ -78,7 +78,7 @@ public record View(
                         false);
     }
 
-    /// The rows in their order.
+    /// Returns the table of this view, sorted.
     Sheet sheet(Snapshot snapshot) {
         return unsorted(snapshot).sorted(column(snapshot), reversed);
     }

@@ -1,8 +1,7 @@
-/// What `moldau top` shows.
+/// `moldau top`: scrapes the metrics of all nodes and displays rates, latencies and problems.
 ///
-/// What lives here: readings of all nodes, what changed between two of them, what is wrong, and the
-/// screen's text, all of it made by pure functions. What it may touch: `cli.text`. Who calls it:
-/// `TopCommand`, which has the terminal and asks the nodes.
+/// Only [TopCommand], [ClusterReader], [LivePage] and [Terminal] do I/O. The other classes are pure
+/// functions from two scrapes to the lines of the screen.
 @NullMarked
 package io.moldau.cli.top;
 

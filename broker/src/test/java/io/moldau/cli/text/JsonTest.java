@@ -32,7 +32,7 @@ class JsonTest {
                                 + "\"nothing\":null,\"list\":[1,\"x\",{}],\"rate\":null}");
     }
 
-    /// What is written reads back as what it was, and is UTF-8 even for halves of characters.
+    /// Every string round-trips, and the output is valid UTF-8 even with unpaired surrogates.
     @Property(tries = 200)
     void keepsEveryText(@ForAll String text) {
         var json = Json.of(text);
@@ -42,7 +42,7 @@ class JsonTest {
                 .isEqualTo(json);
     }
 
-    /// The dull second way: RFC 8259's string, character by character.
+    /// A simple reference parser for the strings of RFC 8259.
     private static String read(String json) {
         var text = new StringBuilder();
         for (int i = 1; i < json.length() - 1; i++) {

@@ -56,12 +56,12 @@ class RecordFormatTest {
 
     @Test
     void saysWhatIsNoFormat() {
-        assertThatThrownBy(() -> RecordFormat.parse("%q")).hasMessageContaining("%q is no field");
+        assertThatThrownBy(() -> RecordFormat.parse("%q")).hasMessageContaining("%q is not a valid format field");
         assertThatThrownBy(() -> RecordFormat.parse("50%")).hasMessageContaining("write %%");
         assertThatThrownBy(() -> RecordFormat.parse("\\q"))
-                .hasMessageContaining("\\q is no escape");
+                .hasMessageContaining("\\q is not a valid escape");
         assertThatThrownBy(() -> RecordFormat.parse("\\x4"))
-                .hasMessageContaining("\\x4 is no byte");
+                .hasMessageContaining("\\x4 is not a valid byte");
     }
 
     /// A format that is printed and parsed again writes the same bytes.

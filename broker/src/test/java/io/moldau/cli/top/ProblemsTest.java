@@ -27,12 +27,12 @@ class ProblemsTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    kafka_controller_kafkacontroller_offlinepartitionscount 1          | 1 partition nobody leads: it can be neither written nor read
-                    kafka_server_replicamanager_underreplicatedpartitions 2            | 2 partitions have a replica out of sync
-                    kafka_cluster_partition_underminisr{partition='0',topic='orders'} 1 | Too few replicas are in sync for acks=all: orders
-                    kafka_log_logmanager_offlinelogdirectorycount 1                    | Node 1 has a data directory that failed
+                    kafka_controller_kafkacontroller_offlinepartitionscount 1          | 1 partition has no leader: it cannot be written or read
+                    kafka_server_replicamanager_underreplicatedpartitions 2            | 2 partitions have an out-of-sync replica
+                    kafka_cluster_partition_underminisr{partition='0',topic='orders'} 1 | Topics under min ISR reject acks=all: orders
+                    kafka_log_logmanager_offlinelogdirectorycount 1                    | Node 1 has a failed data directory
                     moldau_disk_free_bytes{directory='/data'} 2048                     | Node 1 has 2 KB left on /data
-                    kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent 0.1 | Node 1 is busy: the partitions' threads have little time left
+                    kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent 0.1 | Node 1 is busy: the shard threads have little idle time
                     """)
     void tellsWhatIsWrong(String metric, String sentence) {
         var bounds = "moldau_disk_min_free_bytes{directory='/data'} 1000\n";
@@ -53,13 +53,13 @@ class ProblemsTest {
                 """;
 
         assertThat(new Readings().node(1, CONTROLLER + limits).snapshot().problems())
-                .containsExactly("Node 1 is close to its limit of open files and connections");
+                .containsExactly("Node 1 is close to its limit of open files or connections");
     }
 
     @Test
     void missesTheController() {
         assertThat(new Readings().node(1, "").snapshot().problems())
-                .containsExactly("There is no controller: the metadata cannot be changed");
+                .containsExactly("There is no active controller: the metadata cannot be changed");
     }
 
     @Test
@@ -68,11 +68,11 @@ class ProblemsTest {
                 new Readings()
                         .node(1, CONTROLLER)
                         .deadNode(2)
-                        .silentNode(3, "Node 3 cannot be asked: no answer in time")
+                        .silentNode(3, "Cannot read the metrics of node 3: the request timed out")
                         .snapshot();
 
         assertThat(snapshot.problems())
-                .containsExactly("Node 2 is away", "Node 3 cannot be asked: no answer in time");
+                .containsExactly("Node 2 is fenced", "Cannot read the metrics of node 3: the request timed out");
     }
 
     @Test

@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// What the nodes of a made-up cluster tell, two seconds apart.
+/// Builds two scrapes of a fictitious cluster, two seconds apart.
 final class Readings {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final List<NodeReading> before = new ArrayList<>();
     private final List<NodeReading> now = new ArrayList<>();
 
-    /// @param before lines of its metrics, with ' for quotes
+    /// @param before the node's metrics in the first scrape, with ' for double quotes
     Readings node(int id, String before, String now) {
         this.before.add(reading(id, page(before)));
         this.now.add(reading(id, page(now)));
         return this;
     }
 
-    /// Another one like it that does not move.
+    /// Adds a node whose metrics are the same in both scrapes.
     Readings node(int id, String always) {
         return node(id, always, always);
     }
@@ -57,7 +57,7 @@ final class Readings {
                 new Reading(0, time.minusSeconds(2), before), new Reading(PAUSE_NANOS, time, now));
     }
 
-    /// The row of a section that has this name.
+    /// Returns the row of a section that has this name.
     static Map<String, Object> row(Snapshot snapshot, Section section, Object name) {
         return snapshot.sheet(section).asObjects().stream()
                 .filter(row -> row.containsValue(name))

@@ -70,8 +70,8 @@ class ScreenTest {
                 .isEqualTo(
                         """
                         06:28:30  2 nodes, 1 topic, 1 group
-                        ! 1 partition has a replica out of sync
-                        ! Node 2 is away
+                        ! 1 partition has an out-of-sync replica
+                        ! Node 2 is fenced
 
                         NODE  ADDRESS     STATE        REQUESTS         IN        OUT    CPU
                            1  node1:9092  controller       20/s     3 KB/s      0 B/s   25 %
@@ -92,16 +92,16 @@ class ScreenTest {
 
 
 
-                        q leave  n nodes  r requests  t topics  g groups\
+                        q quit  n nodes  r requests  t topics  g groups\
                         """);
     }
 
     @Test
     void printsTheWholePageForThoseWithoutATerminal() {
         assertThat(Screen.text(snapshot()))
-                .startsWith("06:28:30  2 nodes, 1 topic, 1 group\n! 1 partition has a replica out")
+                .startsWith("06:28:30  2 nodes, 1 topic, 1 group\n! 1 partition has an out-of-sync")
                 .contains("DISK FREE")
-                .doesNotContain("q leave");
+                .doesNotContain("q quit");
     }
 
     @Test

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Keys, and what they lead to.
+/// Keyboard navigation.
 class ViewTest {
     private final Snapshot snapshot =
             new Readings()
