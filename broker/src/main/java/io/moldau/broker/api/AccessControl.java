@@ -23,14 +23,14 @@ import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
 import org.jspecify.annotations.Nullable;
 
-/// The ACLs of the built-in authorizer, which are stored in the cluster's metadata. A change is
+/// The ACLs of the built-in authorizer, which are stored in the cluster metadata. A change is
 /// acknowledged when every live node enforces it.
 ///
-/// @param nodeId this node
+/// @param nodeId the id of this node
 public record AccessControl(MetadataAccess metadata, int nodeId, boolean isEnforced)
         implements AclStore {
-    /// Overlapping filters delete and report an ACL once each. This bounds the matches of one
-    /// request beyond the number of ACLs.
+    /// Overlapping filters each delete and report the same ACL. This limits how far the matches of
+    /// one request may exceed the number of ACLs.
     private static final int REPEATED_MATCHES_MAX = 10_000;
 
     @Override

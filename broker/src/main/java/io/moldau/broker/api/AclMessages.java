@@ -16,7 +16,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// Rules of access and filters for them, as requests have them.
+/// Converts ACLs and ACL filters from and to their protocol representation.
 final class AclMessages {
     private AclMessages() {}
 
@@ -46,7 +46,7 @@ final class AclMessages {
                         AclPermissionType.fromCode(filter.permissionType())));
     }
 
-    /// @throws IllegalArgumentException a part says "any", which only a filter can
+    /// @throws IllegalArgumentException if an element is `ANY`, which is valid only in a filter
     static AclBinding rule(AclCreation creation) {
         return new AclBinding(
                 new ResourcePattern(

@@ -7,7 +7,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 
-/// Where the ACL requests read and change ACLs: the cluster's metadata, or an authorizer plug-in.
+/// The backend of the ACL requests: the cluster metadata, or an authorizer plug-in.
 public interface AclStore {
     /// Whether an authorizer is configured. Without one, ACL requests are rejected, as in Kafka.
     boolean isEnforced();

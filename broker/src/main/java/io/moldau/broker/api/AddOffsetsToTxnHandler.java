@@ -9,10 +9,10 @@ import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// `AddOffsetsToTxn`, API key 25, versions 0–4: a transaction is to commit offsets of a group.
-/// Clients from Kafka 4.0 on just commit them (KIP-890).
+/// `AddOffsetsToTxn`, API key 25, versions 0–4: adds a group to a transaction, so that the
+/// transaction can commit its offsets. Clients from Kafka 4.0 on skip this request (KIP-890).
 ///
-/// - v2: PRODUCER_FENCED in the place of INVALID_PRODUCER_EPOCH (KIP-588)
+/// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH (KIP-588)
 /// - v3: flexible versions
 public final class AddOffsetsToTxnHandler
         implements RequestHandler<AddOffsetsToTxnRequestData, AddOffsetsToTxnResponseData> {

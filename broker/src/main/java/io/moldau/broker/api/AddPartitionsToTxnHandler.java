@@ -22,13 +22,13 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `AddPartitionsToTxn`, API key 24, versions 0–5.
 ///
-/// Clients of before Kafka 4.0 say here where they are going to write; newer ones just do
-/// (KIP-890). All partitions become part of the transaction, or none.
+/// Clients older than Kafka 4.0 send it before they write to a partition; newer clients add
+/// partitions implicitly by producing (KIP-890). Either all partitions are added to the
+/// transaction, or none.
 ///
-/// - v2: PRODUCER_FENCED in the place of INVALID_PRODUCER_EPOCH (KIP-588)
+/// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH (KIP-588)
 /// - v3: flexible versions
-/// - v4: many transactions at once, or only the question whether they include the partitions; for
-///   brokers
+/// - v4: batches of transactions and the verify-only mode; used by brokers
 public final class AddPartitionsToTxnHandler
         implements RequestHandler<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> {
     private static final short FENCED_VERSION = 2;

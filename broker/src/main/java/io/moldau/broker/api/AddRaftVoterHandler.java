@@ -8,9 +8,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `AddRaftVoter`, API key 80, versions 0–1.
 ///
-/// - v0: a node that follows the metadata votes from now on (KIP-853). It must have joined before;
-///   the cluster knows its address, so the one in the request is not looked at
-/// - v1: whether to wait for the change to be committed; it always is waited for
+/// - v0: promotes an observer to a voter (KIP-853). The node must already have joined the cluster,
+///   so its address is known and the address in the request is ignored
+/// - v1: whether to wait for the change to commit; the handler always waits
 public final class AddRaftVoterHandler
         implements RequestHandler<AddRaftVoterRequestData, AddRaftVoterResponseData> {
     private final MetadataAccess metadata;

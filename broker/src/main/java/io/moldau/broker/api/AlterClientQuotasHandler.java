@@ -24,16 +24,16 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `AlterClientQuotas`, API key 49, versions 0–1.
 ///
-/// Says what users, client ids and addresses may use (KIP-546). Each entry is changed whole or not
-/// at all, and answered when every live node keeps to it.
+/// Changes the quotas of users, client ids and IP addresses (KIP-546). Each entry is applied
+/// atomically, and the response is sent when every live node enforces it.
 ///
 /// - v1: flexible versions
 public final class AlterClientQuotasHandler
         implements RequestHandler<AlterClientQuotasRequestData, AlterClientQuotasResponseData> {
-    /// Nobody can say which change was meant.
+    /// All entries for a duplicate entity are rejected, because the intended change is ambiguous.
     private static final Outcome NAMED_TWICE =
             new Outcome.Refused(
-                    Errors.INVALID_REQUEST, "The request changes the quotas of this one twice.");
+                    Errors.INVALID_REQUEST, "The request contains this quota entity more than once.");
 
     private final MetadataAccess metadata;
 
@@ -91,29 +91,29 @@ public final class AlterClientQuotasHandler
         return entity;
     }
 
-    /// Names of hosts are refused: each node might know another address by them.
+    /// Rejects host names, because each node might resolve them to a different address.
     private static void checkAddress(String address) {
         try {
             InetAddress.ofLiteral(address);
         } catch (IllegalArgumentException e) {
-            throw new InvalidRequestException("%s is no IP address.".formatted(address), e);
+            throw new InvalidRequestException("%s is not a valid IP address.".formatted(address), e);
         }
     }
 
-    /// To remove what does not exist is no error.
+    /// Removing an unknown quota key is not an error.
     private static List<QuotaChange> changes(List<OpData> ops) {
         var changes = new EnumMap<QuotaKey, QuotaChange>(QuotaKey.class);
         for (var op : ops) {
             var key = QuotaKey.named(op.key());
             if (key.isEmpty() && !op.remove()) {
-                throw new InvalidRequestException("There is no quota %s.".formatted(op.key()));
+                throw new InvalidRequestException("Unknown quota key %s.".formatted(op.key()));
             }
             if (key.isPresent()
                     && changes.put(
                                     key.get(),
                                     new QuotaChange(key.get(), op.remove() ? null : op.value()))
                             != null) {
-                throw new InvalidRequestException("%s is changed twice.".formatted(op.key()));
+                throw new InvalidRequestException("The quota key %s is changed more than once.".formatted(op.key()));
             }
         }
         return List.copyOf(changes.values());

@@ -13,8 +13,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `AlterConfigs`, API key 33, versions 0–2.
 ///
-/// Replaces all settings of a resource (KIP-133): what the request does not name goes back to its
-/// default. Older tools still use it; newer ones change single settings with
+/// Replaces the whole configuration of a resource (KIP-133): entries that are not in the request
+/// revert to their defaults. Older tools still use it; newer tools change individual entries with
 /// IncrementalAlterConfigs.
 ///
 /// - v2: flexible versions

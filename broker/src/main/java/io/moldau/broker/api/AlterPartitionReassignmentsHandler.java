@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /// `AlterPartitionReassignments`, API key 45, versions 0–1.
 ///
-/// - v1: whether the number of replicas may change (KIP-860)
+/// - v1: whether the replication factor may change (KIP-860)
 ///
-/// An order to move partitions is answered when it holds; the moves themselves take as long as
-/// their records need, and ListPartitionReassignments shows which are under way. No replicas calls
-/// a move off.
+/// The response is sent when the reassignment is committed, not when the replicas have been copied;
+/// ListPartitionReassignments shows the reassignments in progress. A null replica list cancels a
+/// reassignment.
 public final class AlterPartitionReassignmentsHandler
         implements RequestHandler<
                 AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData> {
@@ -67,7 +67,7 @@ public final class AlterPartitionReassignmentsHandler
                 .thenApply(outcome -> response(request, outcome, sizes));
     }
 
-    /// What speaks against a move that must leave the number of replicas as it is.
+    /// Returns an error if the reassignment would change the replication factor, otherwise null.
     private @Nullable Reply otherSize(String topic, ReassignablePartition wish) {
         var partition = metadata.image().partition(topic, wish.partitionIndex());
         if (partition == null || wish.replicas() == null || !areNodes(wish.replicas())) {
@@ -79,11 +79,12 @@ public final class AlterPartitionReassignmentsHandler
                 ? null
                 : new Reply(
                         Errors.INVALID_REPLICATION_FACTOR,
-                        "%s-%s has %s replicas and would have %s, which the request does not allow."
+                        "The replication factor of %s-%s would change from %s to %s, which the request does not allow."
                                 .formatted(topic, wish.partitionIndex(), present, wished));
     }
 
-    /// What is no list of nodes the metadata refuses, whatever its length.
+    /// An invalid replica list is left for the metadata state machine to reject, whatever its
+    /// length.
     private boolean areNodes(List<Integer> replicas) {
         return !replicas.isEmpty()
                 && Set.copyOf(replicas).size() == replicas.size()
@@ -106,7 +107,7 @@ public final class AlterPartitionReassignmentsHandler
                 yield response(request, replies);
             }
             case Outcome.Accepted other ->
-                    throw new IllegalStateException("a reassignment came to " + other);
+                    throw new IllegalStateException("unexpected outcome of a reassignment: " + other);
         };
     }
 
@@ -117,12 +118,12 @@ public final class AlterPartitionReassignmentsHandler
                         .setErrorMessage(null)
                         .setAllowReplicationFactorChange(request.allowReplicationFactorChange());
         for (var topic : request.topics()) {
-            var answer = new ReassignableTopicResponse().setName(topic.name());
+            var topicResponse = new ReassignableTopicResponse().setName(topic.name());
             for (var partition : topic.partitions()) {
                 var key = new TopicPartition(topic.name(), partition.partitionIndex());
-                answer.partitions().add(answer(partition, replies.get(key)));
+                topicResponse.partitions().add(answer(partition, replies.get(key)));
             }
-            response.responses().add(answer);
+            response.responses().add(topicResponse);
         }
         return response;
     }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// `AlterUserScramCredentials`, API key 51, version 0 (KIP-554).
 ///
-/// Each user is answered once, after every live node knows the change: a client that hears of it
-/// may log in anywhere.
+/// The response has one result per user. It is sent after every live node has applied the change,
+/// so the user can then authenticate with any node.
 public final class AlterUserScramCredentialsHandler
         implements RequestHandler<
                 AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData> {

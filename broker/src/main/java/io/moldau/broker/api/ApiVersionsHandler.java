@@ -18,13 +18,13 @@ import org.apache.kafka.common.protocol.Errors;
 /// `ApiVersions`, API key 18, versions 0–5.
 ///
 /// - v1: throttle time
-/// - v3: flexible versions, though never in the response header; the client's name and version
+/// - v3: flexible versions, except in the response header; the client's software name and version
 ///   (KIP-511); feature levels (KIP-584)
-/// - v4: a supported feature may begin at level 0; older versions leave such features out
-/// - v5: the client says which cluster and node it means to talk to (KIP-1242)
+/// - v4: the range of a supported feature may start at level 0; older versions omit such features
+/// - v5: the cluster id and node id that the client expects to reach (KIP-1242)
 ///
-/// A version that is not served is answered at version 0 with UNSUPPORTED_VERSION and the range of
-/// this key alone; the connection handler sees to it with [#errorResponse].
+/// A request with an unsupported version gets a v0 response with UNSUPPORTED_VERSION and the
+/// version range of this API only. The connection handler builds it with [#errorResponse].
 public final class ApiVersionsHandler
         implements RequestHandler<ApiVersionsRequestData, ApiVersionsResponseData> {
     /// Letters and digits, with dots and hyphens between them.
@@ -40,8 +40,8 @@ public final class ApiVersionsHandler
     private final Supplier<String> clusterId;
     private final int nodeId;
 
-    /// @param others every other handler of the listener: their ranges are what is told
-    /// @param features asked at each request, as levels change while the node runs
+    /// @param others all other handlers of the listener, whose version ranges are advertised
+    /// @param features called for each request, because feature levels change at run time
     public ApiVersionsHandler(
             Collection<? extends RequestHandler<?, ?>> others,
             Supplier<BrokerFeatures> features,
@@ -62,8 +62,8 @@ public final class ApiVersionsHandler
                 .setMaxVersion(handler.maxVersion());
     }
 
-    /// Produce is said to begin at 0 although 0–2 are refused: librdkafka up to 2.8 would otherwise
-    /// switch off compression and more (KAFKA-18659).
+    /// Produce is advertised from v0 although v0–2 are rejected: librdkafka up to 2.8 would
+    /// otherwise disable compression and other features (KAFKA-18659).
     private static short advertisedMin(RequestHandler<?, ?> handler) {
         return handler.key() == ApiKeys.PRODUCE
                 ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION
@@ -101,7 +101,7 @@ public final class ApiVersionsHandler
         return isMisrouted(request) ? Optional.of(Errors.REBOOTSTRAP_REQUIRED) : Optional.empty();
     }
 
-    /// Clients tell both ids or none; a node id without its cluster says nothing.
+    /// Clients send both ids or neither; a node id without a cluster id is ignored.
     private boolean isMisrouted(ApiVersionsRequestData request) {
         return request.clusterId() != null
                 && (!request.clusterId().equals(clusterId.get())
@@ -151,7 +151,7 @@ public final class ApiVersionsHandler
             ApiVersionsRequestData request, Errors error, String message) {
         var answer = new ApiVersionsResponseData().setErrorCode(error.code());
         if (error == Errors.UNSUPPORTED_VERSION) {
-            answer.apiKeys().add(range(this)); // So that the client knows what to ask instead.
+            answer.apiKeys().add(range(this)); // The client retries with a supported version.
         }
         return answer;
     }

@@ -3,10 +3,11 @@ package io.moldau.broker.api;
 import java.util.Arrays;
 import org.apache.kafka.common.acl.AclOperation;
 
-/// The bitfields that tell a client what it may do: bit n stands for the operation with code n
-/// (KIP-430). Nothing is forbidden here, so every operation that a resource knows is set.
+/// The authorized-operations bit fields of responses: bit n is the ACL operation with code n
+/// (KIP-430). These are the values without an authorizer, so every operation that applies to the
+/// resource type is set.
 final class AuthorizedOperations {
-    /// The schema's value for "was not asked for".
+    /// The schema's value for a field that the client did not request.
     static final int NOT_ASKED = Integer.MIN_VALUE;
 
     static final int CLUSTER =

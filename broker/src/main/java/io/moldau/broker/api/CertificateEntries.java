@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
-/// For how long a node's certificates hold, told beside its settings: the only place where any
-/// client can ask a node about itself. Nobody can set them.
+/// Reports the remaining validity of a node's certificates as read-only config entries.
+/// DescribeConfigs is the only API with which any client can query a node about itself.
 final class CertificateEntries {
     private static final String NAME = "certificate.days.left";
 
@@ -31,7 +31,7 @@ final class CertificateEntries {
                 ConfigSource.DEFAULT_CONFIG,
                 ConfigType.LONG,
                 List.of(),
-                "For how many days others accept the certificate that is shown there.",
+                "The number of days until the certificate presented on this port expires.",
                 true,
                 false);
     }

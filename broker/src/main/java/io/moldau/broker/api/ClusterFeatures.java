@@ -5,18 +5,18 @@ import io.moldau.metadata.ClusterImage;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The features that this broker tells clients of, and what the cluster has reached of each.
+/// The features that this broker advertises to clients, and their finalized levels.
 ///
-/// Of Kafka's own only what is served: clients go other ways by `transaction.version`,
-/// `group.version` and `share.version`.
+/// A Kafka feature is advertised only if it is supported, because clients switch protocols based on
+/// `transaction.version`, `group.version` and `share.version`.
 public final class ClusterFeatures {
-    /// What nodes may say to each other and write into the metadata's log.
+    /// The feature level that gates inter-node messages and metadata log entries.
     public static final String MOLDAU_VERSION = "moldau.version";
 
-    /// Kafka's features that are there in every cluster, with their one level.
+    /// The Kafka features that every cluster has, each at a fixed level.
     ///
-    /// - `metadata.version`: 30 is Kafka 4.3, by which consoles tell what a broker can do
-    /// - `kraft.version`: voters come and go while the cluster runs (KIP-853)
+    /// - `metadata.version`: 30 is Kafka 4.3; admin UIs derive the broker's capabilities from it
+    /// - `kraft.version`: voters can be added and removed at run time (KIP-853)
     /// - `eligible.leader.replicas.version`: KIP-966
     static final Map<String, Short> SERVED =
             Map.of(
@@ -24,12 +24,12 @@ public final class ClusterFeatures {
                     "kraft.version", (short) 1,
                     "eligible.leader.replicas.version", (short) 1);
 
-    /// 2 is KIP-890, and there from the feature level on that transactions need.
+    /// Level 2 is KIP-890. Advertised once the cluster's feature level supports transactions.
     private static final String TRANSACTION_VERSION = "transaction.version";
 
     private static final short TRANSACTIONS = 2;
 
-    /// 1 is KIP-848, and there from the feature level on that its groups need.
+    /// Level 1 is KIP-848. Advertised once the cluster's feature level supports consumer groups.
     private static final String GROUP_VERSION = "group.version";
 
     private static final short CONSUMER_GROUPS = 1;

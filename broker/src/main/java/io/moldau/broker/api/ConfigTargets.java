@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Whose settings a client can ask this node for, and whose it can have changed.
+/// Checks whether a config resource can be described or altered through this node.
 final class ConfigTargets {
     private final MetadataAccess metadata;
     private final int self;
@@ -14,8 +14,8 @@ final class ConfigTargets {
         this.self = self;
     }
 
-    /// Why the resource cannot be changed here; empty if it can. What the cluster lays over the
-    /// settings of a node can be changed at any other.
+    /// Returns an error if the resource cannot be altered through this node. The dynamic config of
+    /// any registered broker can be altered through any node.
     Optional<Reply> changeRefusal(ConfigResource resource) {
         return resource.type() == ConfigResource.Type.BROKER && isRegistered(resource.name())
                 ? Optional.empty()
@@ -27,7 +27,7 @@ final class ConfigTargets {
                 .anyMatch(id -> Integer.toString(id).equals(name));
     }
 
-    /// Why the resource cannot be described here; empty if it can.
+    /// Returns an error if the resource cannot be described by this node.
     Optional<Reply> refusal(ConfigResource resource) {
         var name = resource.name();
         return switch (resource.type()) {
@@ -36,7 +36,7 @@ final class ConfigTargets {
             case BROKER_LOGGER -> nodeRefusal(name);
             case GROUP -> emptyName(name, "group");
             case CLIENT_METRICS -> emptyName(name, "client metrics subscription");
-            case UNKNOWN -> refused("There are no settings of that type of resource.");
+            case UNKNOWN -> refused("Unknown config resource type.");
         };
     }
 
@@ -56,12 +56,12 @@ final class ConfigTargets {
     private Optional<Reply> nodeRefusal(String name) {
         return name.equals(Integer.toString(self))
                 ? Optional.empty()
-                : refused("This is node %s, but node '%s' was asked for.".formatted(self, name));
+                : refused("This is node %s, but the request is for node '%s'.".formatted(self, name));
     }
 
     private static Optional<Reply> emptyName(String name, String what) {
         return name.isEmpty()
-                ? refused("The name of the %s is empty.".formatted(what))
+                ? refused("The %s name must not be empty.".formatted(what))
                 : Optional.empty();
     }
 

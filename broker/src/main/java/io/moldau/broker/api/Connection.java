@@ -10,38 +10,37 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
-/// What handlers may know of the connection that a request came over.
+/// The view that handlers have of the connection on which a request arrived.
 public interface Connection {
-    /// Name of the listener that accepted it, such as `PLAINTEXT`.
+    /// The name of the listener that accepted the connection, such as `PLAINTEXT`.
     String listener();
 
     InetSocketAddress clientAddress();
 
-    /// The address that the client dialled; with no `advertised.listeners` it is what clients are
-    /// told.
+    /// The address that the client connected to. It is advertised if `advertised.listeners` is not
+    /// set.
     InetSocketAddress localAddress();
 
-    /// Who the client has proved to be; `User:ANONYMOUS` where the listener asks for no proof.
+    /// The authenticated principal; `User:ANONYMOUS` if the listener does not authenticate clients.
     default KafkaPrincipal principal() {
         return KafkaPrincipal.ANONYMOUS;
     }
 
-    /// The client's way in, on a listener that asks who it is; empty elsewhere.
+    /// The SASL authentication state; empty on a listener without SASL.
     default Optional<SaslLogin> login() {
         return Optional.empty();
     }
 
-    /// The connection's own thread.
+    /// The event loop that serves this connection.
     Executor eventLoop();
 
-    /// Runs `task` on the event loop after `delayMs`, unless cancelled by running the returned
-    /// handle.
+    /// Runs `task` on the event loop after `delayMs`. Running the returned handle cancels it.
     Runnable schedule(long delayMs, Runnable task);
 
-    /// What the client said of itself in ApiVersions v3+ (KIP-511).
+    /// Records the software name and version that the client sent in ApiVersions v3+ (KIP-511).
     void clientSoftware(String name, String version);
 
-    /// `unknown` until the client has said it.
+    /// Returns `unknown` until the client has sent its software name.
     default String clientSoftwareName() {
         return "unknown";
     }
@@ -50,8 +49,8 @@ public interface Connection {
         return "unknown";
     }
 
-    /// Where the time that threads spend on the present request is to be counted; null for nowhere.
-    /// To be asked while the request is being handled.
+    /// Returns the accumulator for the thread time spent on the current request, or null if the
+    /// time is not measured. Valid while the request is being handled.
     default @Nullable WorkTime workTime() {
         return null;
     }
@@ -66,11 +65,12 @@ public interface Connection {
         return MutationQuota.UNLIMITED;
     }
 
-    /// Runs `task` on the event loop once the client will ask for nothing more, and probably waits
-    /// for nothing either; at once if that is so. Running the returned handle forgets it, so that a
-    /// connection does not collect what its past requests left.
+    /// Runs `task` on the event loop once the client can send no more requests and is probably not
+    /// waiting for responses; immediately if that is already the case. Running the returned handle
+    /// deregisters the task, so that completed requests do not accumulate on the connection.
     Runnable onEnd(Runnable task);
 
-    /// Closes the connection once the requests that have arrived are carried out and answered.
+    /// Closes the connection after the requests already received have been handled and their
+    /// responses sent.
     void close();
 }

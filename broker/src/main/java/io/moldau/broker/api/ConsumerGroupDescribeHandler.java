@@ -22,9 +22,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `ConsumerGroupDescribe`, API key 69, versions 0–1 (KIP-848).
 ///
-/// Tools ask here first, and DescribeGroups for what is GROUP_ID_NOT_FOUND here.
+/// Tools send this request first, and fall back to DescribeGroups for the groups that return
+/// GROUP_ID_NOT_FOUND.
 ///
-/// - v1: which protocol each member speaks (KIP-1099)
+/// - v1: the protocol that each member uses (KIP-1099)
 public final class ConsumerGroupDescribeHandler
         implements RequestHandler<
                 ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> {
@@ -87,8 +88,8 @@ public final class ConsumerGroupDescribeHandler
                             : group;
                 })
                 .exceptionally(failure -> {
-                    var known = Failure.of(key(), failure);
-                    return refused(groupId, known.error(), known.message());
+                    var mapped = Failure.of(key(), failure);
+                    return refused(groupId, mapped.error(), mapped.message());
                 });
     }
 
@@ -126,7 +127,7 @@ public final class ConsumerGroupDescribeHandler
                 .setMemberType(known.classic() == null ? CONSUMER_MEMBER : CLASSIC_MEMBER);
     }
 
-    /// Without topics that are gone.
+    /// Omits deleted topics.
     private static Assignment assignment(Set<PartitionId> partitions, ClusterImage image) {
         var byTopic = new TreeMap<Uuid, TreeSet<Integer>>();
         partitions.forEach(partition ->

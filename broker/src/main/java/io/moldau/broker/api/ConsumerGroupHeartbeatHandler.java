@@ -23,8 +23,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `ConsumerGroupHeartbeat`, API key 68, versions 0–1 (KIP-848).
 ///
-/// - v0: the coordinator gives a member its id if it has none
-/// - v1: members make their ids themselves (KIP-1082); subscriptions by regular expression
+/// - v0: the coordinator generates the member id if the member has none
+/// - v1: members generate their own ids (KIP-1082); subscriptions by regular expression
 public final class ConsumerGroupHeartbeatHandler
         implements RequestHandler<
                 ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
@@ -82,11 +82,10 @@ public final class ConsumerGroupHeartbeatHandler
                 : errorResponse(
                         request,
                         Errors.UNSUPPORTED_VERSION,
-                        "Groups of the consumer protocol are served once the cluster's upgrade is"
-                                + " finalized: see 'moldau cluster upgrade finalize'.");
+                        "The consumer protocol is not available until the cluster upgrade is finalized: see 'moldau cluster upgrade finalize'.");
     }
 
-    /// What is wrong with the request, whatever the group is like.
+    /// Returns the error message for a request that is invalid regardless of the group's state.
     private static Optional<String> mistake(
             short version, ConsumerGroupHeartbeatRequestData request) {
         int epoch = request.memberEpoch();
@@ -98,26 +97,26 @@ public final class ConsumerGroupHeartbeatHandler
             return Optional.of("The member id is empty.");
         }
         if (isEmpty(request.instanceId()) || isEmpty(request.rackId())) {
-            return Optional.of("An instance id or rack id is empty.");
+            return Optional.of("The instance id and rack id must not be empty.");
         }
         if (epoch < Heartbeat.AWAY) {
-            return Optional.of("There is no member epoch %s.".formatted(epoch));
+            return Optional.of("Invalid member epoch %s.".formatted(epoch));
         }
         if (epoch == Heartbeat.AWAY && request.instanceId() == null) {
-            return Optional.of("Only a static member, with an instance id, leaves for a while.");
+            return Optional.of("Only a static member can leave temporarily; the instance id is missing.");
         }
         return joins ? mistakeInJoining(request) : Optional.empty();
     }
 
     private static Optional<String> mistakeInJoining(ConsumerGroupHeartbeatRequestData request) {
         if (request.rebalanceTimeoutMs() < 0) {
-            return Optional.of("Who joins has to tell its rebalance timeout.");
+            return Optional.of("A joining member must set rebalanceTimeoutMs.");
         }
         if (request.topicPartitions() == null || !request.topicPartitions().isEmpty()) {
-            return Optional.of("Who joins owns no partitions, and has to say so.");
+            return Optional.of("A joining member must set topicPartitions to an empty list.");
         }
         return request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null
-                ? Optional.of("Who joins has to tell what it subscribes to.")
+                ? Optional.of("A joining member must set subscribedTopicNames or subscribedTopicRegex.")
                 : Optional.empty();
     }
 

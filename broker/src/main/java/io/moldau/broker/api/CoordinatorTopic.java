@@ -12,12 +12,12 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/// `__consumer_offsets` or `__transaction_state`, the topics in which Kafka keeps groups and
+/// `__consumer_offsets` or `__transaction_state`, the topics in which Kafka stores groups and
 /// transactions.
 ///
-/// Nothing is written to them here: both live in the metadata quorum. They exist because tools look
-/// for them, list and describe them, and because the leaders of their partitions coordinate. Each
-/// is created when a coordinator is looked for, as in Kafka.
+/// Moldau writes nothing to them, because it stores both in the metadata quorum. They exist because
+/// tools list and describe them, and because the leaders of their partitions are the coordinators.
+/// As in Kafka, each is created by the first coordinator lookup.
 public final class CoordinatorTopic {
     private final String name;
     private final String settingsPrefix;
@@ -38,14 +38,14 @@ public final class CoordinatorTopic {
         this.policies = policies;
     }
 
-    /// @param settings the broker's settings in force
+    /// @param settings the current broker configuration
     public static CoordinatorTopic ofGroups(
             MetadataAccess metadata, Supplier<BrokerConfig> settings, Policies policies) {
         return new CoordinatorTopic(
                 Topic.GROUP_METADATA_TOPIC_NAME, "offsets.topic.", metadata, settings, policies);
     }
 
-    /// @param settings the broker's settings in force
+    /// @param settings the current broker configuration
     public static CoordinatorTopic ofTransactions(
             MetadataAccess metadata, Supplier<BrokerConfig> settings, Policies policies) {
         return new CoordinatorTopic(
@@ -60,9 +60,9 @@ public final class CoordinatorTopic {
         return name;
     }
 
-    /// Creates the topic if it is missing, and waits until all nodes know who coordinates what. The
-    /// replication factor is capped by the nodes that are alive: waiting for more would keep every
-    /// group of a small cluster from starting.
+    /// Creates the topic if it does not exist, and waits until all nodes have applied it. The
+    /// replication factor is capped at the number of live nodes; otherwise no group could start on
+    /// a small cluster.
     public CompletableFuture<Errors> ensure() {
         var image = metadata.image();
         if (image.topic(name) != null) {

@@ -14,7 +14,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// `CreateAcls`, API key 30, versions 1–3.
 ///
-/// Each rule is decided for itself, and answered once every live node keeps to it.
+/// Each ACL succeeds or fails independently. The response is sent when every live node enforces the
+/// new ACLs.
 public final class CreateAclsHandler
         implements RequestHandler<CreateAclsRequestData, CreateAclsResponseData> {
     private final AclStore access;
@@ -76,7 +77,7 @@ public final class CreateAclsHandler
                 && !pattern.name().equals(Resource.CLUSTER.name())
                 && !pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE)) {
             throw new IllegalArgumentException(
-                    "The only name of a CLUSTER resource is %s."
+                    "The name of a CLUSTER resource must be %s."
                             .formatted(Resource.CLUSTER.name()));
         }
         return acl;

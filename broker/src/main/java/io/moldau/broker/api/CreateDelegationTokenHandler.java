@@ -15,9 +15,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /// `CreateDelegationToken`, API key 38, versions 1–3 (KIP-48).
 ///
 /// - v2: flexible versions
-/// - v3: tokens in somebody else's name (KIP-373)
+/// - v3: tokens on behalf of another principal (KIP-373)
 ///
-/// Answered when every live node lets the token in.
+/// The response is sent when every live node accepts the token.
 public final class CreateDelegationTokenHandler
         implements RequestHandler<
                 CreateDelegationTokenRequestData, CreateDelegationTokenResponseData> {
@@ -32,7 +32,7 @@ public final class CreateDelegationTokenHandler
         return ApiKeys.CREATE_DELEGATION_TOKEN;
     }
 
-    /// Whose the token is to be.
+    /// Returns the owner of the new token: the principal in the request, or else the requester.
     public static KafkaPrincipal owner(
             CreateDelegationTokenRequestData request, KafkaPrincipal requester) {
         var name = request.ownerPrincipalName();

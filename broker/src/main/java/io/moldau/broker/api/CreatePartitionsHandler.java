@@ -19,10 +19,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `CreatePartitions`, API key 37, versions 0–3.
 ///
-/// A topic's partitions only grow in number (KIP-195).
+/// The partition count of a topic can only increase (KIP-195).
 ///
 /// - v2: flexible versions
-/// - v3: a client may be told to slow down (KIP-599), which this node does not ask for
+/// - v3: THROTTLING_QUOTA_EXCEEDED if the client exceeds `controller_mutation_rate` (KIP-599)
 public final class CreatePartitionsHandler
         implements RequestHandler<CreatePartitionsRequestData, CreatePartitionsResponseData> {
     private final MetadataAccess metadata;
@@ -66,7 +66,7 @@ public final class CreatePartitionsHandler
                     refused(
                             wish.name(),
                             Errors.INVALID_REPLICA_ASSIGNMENT,
-                            "An assignment is given, but it names no replicas."));
+                            "The replica assignment must not be empty."));
         }
         List<List<Integer>> assignment =
                 wish.assignments() == null
@@ -108,7 +108,7 @@ public final class CreatePartitionsHandler
         return refused(
                 name,
                 Errors.INVALID_REQUEST,
-                "The request names the topic %s twice.".formatted(name));
+                "The request contains the topic %s more than once.".formatted(name));
     }
 
     private static CreatePartitionsTopicResult refused(String name, Errors error, String message) {

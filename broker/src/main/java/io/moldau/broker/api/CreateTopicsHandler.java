@@ -24,16 +24,16 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `CreateTopics`, API key 19, versions 2–7.
 ///
-/// - v4: −1 for the number of partitions or replicas takes the broker's default (KIP-464); older
-///   versions may ask so as well
-/// - v5: the answer tells partitions, replicas and settings (KIP-525)
-/// - v7: and the topic's id (KIP-516)
+/// - v4: −1 as the partition count or replication factor selects the broker default (KIP-464); also
+///   accepted in older versions
+/// - v5: the response includes the partition count, replication factor and configs (KIP-525)
+/// - v7: the response includes the topic id (KIP-516)
 ///
-/// Answers when every topic is there for whoever asks this node next.
+/// The response is sent when the new topics are visible to subsequent requests.
 public final class CreateTopicsHandler
         implements RequestHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
-    /// Partitions that one request may ask for: what one client can make the cluster do at once is
-    /// bounded.
+    /// The maximum number of partitions in one request. It bounds the work that one client can
+    /// cause at once.
     private static final long MAX_PARTITIONS = 10_000;
 
     private final MetadataAccess metadata;
@@ -121,7 +121,7 @@ public final class CreateTopicsHandler
             case Outcome.Refused(var error, var message) -> refused(command.name(), error, message);
             case Outcome.TopicPlaced(var topic) -> created(topic, command.configs());
             case Outcome.Accepted other ->
-                    throw new IllegalStateException("creating a topic came to " + other);
+                    throw new IllegalStateException("unexpected outcome of a topic creation: " + other);
         };
     }
 
@@ -151,7 +151,7 @@ public final class CreateTopicsHandler
         return refused(
                 name,
                 Errors.INVALID_REQUEST,
-                "The request names the topic %s twice.".formatted(name));
+                "The request contains the topic %s more than once.".formatted(name));
     }
 
     private static CreatableTopicResult refused(String name, Errors error, String message) {
@@ -174,14 +174,14 @@ public final class CreateTopicsHandler
         return response;
     }
 
-    /// Where a command is decided: for good, or to see what would become of it.
+    /// Executes a command, either by committing it or as a dry run.
     @FunctionalInterface
     private interface Decider {
         CompletableFuture<Outcome> decide(CreateTopic command);
     }
 
-    /// Decides one command after the other on an image of its own, so that topics of one request
-    /// that exclude each other are found out.
+    /// Implements `validateOnly`. Applies the commands in order to a private image, which detects
+    /// conflicts between the topics of one request.
     private final class Rehearsal implements Decider {
         private ClusterImage image = BrokerOnlyPlacement.brokersOf(metadata.image());
 

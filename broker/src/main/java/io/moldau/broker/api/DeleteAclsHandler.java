@@ -12,7 +12,8 @@ import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult
 
 /// `DeleteAcls`, API key 31, versions 1–3.
 ///
-/// A filter is answered with the rules that it matched, once no live node keeps to them any more.
+/// The result for a filter lists the ACLs that it matched. The response is sent when no live node
+/// enforces them any longer.
 public final class DeleteAclsHandler
         implements RequestHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
     private final AclStore access;
@@ -46,7 +47,7 @@ public final class DeleteAclsHandler
                                         filter.isUnknown()
                                                 ? refused(
                                                         Errors.INVALID_REQUEST,
-                                                        "The filter has a part that is not known.")
+                                                        "The ACL filter has an unknown element.")
                                                 : result(results.next()));
                     }
                     return response;

@@ -11,10 +11,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `DeleteGroups`, API key 42, versions 0–3.
 ///
-/// A group goes together with its committed offsets, and only when nobody is a member.
+/// Only a group without members can be deleted. Its committed offsets are deleted with it.
 ///
 /// - v2: flexible versions
-/// - v3: a sentence for every group that was not deleted
+/// - v3: an error message for each group that was not deleted
 public final class DeleteGroupsHandler
         implements RequestHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
     private final GroupCoordinator groups;

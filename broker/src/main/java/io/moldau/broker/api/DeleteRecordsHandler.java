@@ -18,10 +18,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `DeleteRecords`, API key 21, versions 0–2.
 ///
-/// Moves a partition's log start offset up (KIP-107); −1 means up to the high watermark. A topic
-/// that is compacted and not deleted from refuses, as Kafka's does. Answered when every replica in
-/// sync has followed and its disk keeps that, or the request's time is over. Kafka answers before
-/// its disks know.
+/// Advances a partition's log start offset (KIP-107); −1 means the high watermark. As in Kafka, the
+/// request is rejected for a topic whose cleanup policy is only `compact`. The response is sent
+/// when every in-sync replica has persisted the new offset, or when the request times out. Kafka
+/// responds before the offset is persisted.
 ///
 /// - v2: flexible versions
 public final class DeleteRecordsHandler
@@ -92,7 +92,8 @@ public final class DeleteRecordsHandler
 
     private static void deleteFrom(
             Partition partition, long offset, int timeoutMs, Consumer<DeletedUpTo> reply) {
-        // A log that only grows may be cut too; one that is only compacted keeps its last values.
+        // An empty cleanup policy allows deletion too; a compact-only log must keep its latest
+        // values.
         boolean deletable =
                 partition.ask(log -> log.config().deletes() || !log.config().compacts(), true);
         if (deletable) {

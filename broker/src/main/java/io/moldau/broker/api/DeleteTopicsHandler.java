@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /// `DeleteTopics`, API key 20, versions 1–6.
 ///
-/// - v3: `TOPIC_DELETION_DISABLED` where `delete.topic.enable` is false; INVALID_REQUEST before
+/// - v3: `TOPIC_DELETION_DISABLED` if `delete.topic.enable` is false; INVALID_REQUEST in older
+///   versions
 /// - v5: error messages
 /// - v6: topics by id (KIP-516)
 ///
-/// A topic that is named twice, be it once by name and once by id, is not deleted.
+/// A topic that appears twice in the request is not deleted, even if once by name and once by id.
 public final class DeleteTopicsHandler
         implements RequestHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
     private static final short DELETION_DISABLED_VERSION = 3;
@@ -59,7 +60,8 @@ public final class DeleteTopicsHandler
                             request, error, "Topics cannot be deleted: delete.topic.enable=false"));
         }
         var asked = asked(request, context.apiVersion() >= STATES_VERSION);
-        // A topic that was made again has its old id, or none, where the metadata is behind.
+        // With stale metadata, the name of a re-created topic would resolve to its old id, or to
+        // none.
         return metadata.barrier()
                 .thenComposeAsync(
                         _ -> delete(asked, context.connection().mutationQuota()),
@@ -79,7 +81,7 @@ public final class DeleteTopicsHandler
                 });
     }
 
-    /// What the client named, and how often.
+    /// Returns the topics in the request, with the number of occurrences of each.
     private static Map<Named, Integer> asked(DeleteTopicsRequestData request, boolean byState) {
         var asked = new LinkedHashMap<Named, Integer>();
         if (byState) {
@@ -106,7 +108,7 @@ public final class DeleteTopicsHandler
             return hasId() ? image.topic(id) : image.topic(name);
         }
 
-        /// The same topic, named the other way.
+        /// Returns the reference by id for a reference by name, and vice versa.
         Named otherWay(TopicImage topic) {
             return hasId() ? new Named(topic.name(), Uuid.ZERO_UUID) : new Named(null, topic.id());
         }
@@ -123,7 +125,7 @@ public final class DeleteTopicsHandler
                     refused(
                             named,
                             Errors.INVALID_REQUEST,
-                            "A topic is deleted either by its name or by its id."));
+                            "Exactly one of the topic name and the topic id must be set."));
         }
         var topic = named.in(image);
         if (topic == null) {
@@ -143,13 +145,14 @@ public final class DeleteTopicsHandler
                     refused(
                             named,
                             Errors.INVALID_REQUEST,
-                            "The request names the topic %s twice.".formatted(topic.name())));
+                            "The request contains the topic %s more than once.".formatted(topic.name())));
         }
         return metadata.submitWithin(quota, topic.partitions().size(), new DeleteTopic(topic.id()))
                 .thenApply(outcome -> result(named, topic, outcome));
     }
 
-    /// A topic that somebody else deleted meanwhile is told by what the client called it.
+    /// If the topic was deleted concurrently, the error matches how the client identified it: by
+    /// name or by id.
     private static DeletableTopicResult result(Named named, TopicImage topic, Outcome outcome) {
         if (outcome instanceof Outcome.Refused(var error, var message)) {
             return refused(

@@ -14,8 +14,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 
 /// `DescribeAcls`, API key 29, versions 1–3.
 ///
-/// Without an authorizer it says so as Kafka does: consoles show an empty page then, and not a
-/// failure.
+/// Without an authorizer it returns the same error as Kafka, for which admin UIs show an empty page
+/// instead of a failure.
 public final class DescribeAclsHandler
         implements RequestHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
     private final AclStore access;
@@ -45,7 +45,7 @@ public final class DescribeAclsHandler
                     errorResponse(
                             request,
                             Errors.INVALID_REQUEST,
-                            "The filter has a part that is not known."));
+                            "The ACL filter has an unknown element."));
         }
         return access.describe(filter).thenApply(DescribeAclsHandler::response);
     }

@@ -25,9 +25,9 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /// `DescribeClientQuotas`, API key 48, versions 0–1.
 ///
-/// Tells the quotas of users, client ids and addresses (KIP-546). Each component of the request
-/// says something about one type: a name, the default, or any of both. A strict request wants those
-/// that have nothing else.
+/// Returns the quotas of users, client ids and IP addresses (KIP-546). Each filter component
+/// matches one entity type: an exact name, the default entity, or either. A strict filter excludes
+/// entities that have additional types.
 ///
 /// - v1: flexible versions
 public final class DescribeClientQuotasHandler
@@ -68,21 +68,21 @@ public final class DescribeClientQuotasHandler
         for (var component : components) {
             var type = component.entityType();
             if (type.isEmpty()) {
-                throw new InvalidRequestException("A component of the filter has no type.");
+                throw new InvalidRequestException("A filter component has an empty entity type.");
             }
             if (!ClientQuotaEntity.isValidEntityType(type)) {
                 throw new UnsupportedVersionException(
-                        "There are no quotas for '%s', but for user, client-id and ip."
+                        "Unsupported quota entity type '%s'; the supported types are user, client-id and ip."
                                 .formatted(type));
             }
             if (!types.add(type)) {
-                throw new InvalidRequestException("The filter names %s twice.".formatted(type));
+                throw new InvalidRequestException("The filter contains the entity type %s more than once.".formatted(type));
             }
             checkMatch(component);
         }
         if (types.contains(ClientQuotaEntity.IP) && types.size() > 1) {
             throw new InvalidRequestException(
-                    "No quota is for an address and for a user or a client id.");
+                    "The entity type ip cannot be combined with user or client-id.");
         }
     }
 
@@ -95,7 +95,7 @@ public final class DescribeClientQuotasHandler
                 };
         if (!isKnown) {
             throw new InvalidRequestException(
-                    "Match type %s with the name %s means nothing."
+                    "Invalid combination of match type %s and name %s."
                             .formatted(component.matchType(), component.match()));
         }
     }

@@ -10,9 +10,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeCluster`, API key 60, versions 0–2.
 ///
-/// - v1: the type of endpoint that is asked for (KIP-919); here every endpoint is a broker's
-/// - v2: fenced brokers, if the client wants them (KIP-1073). One whose address this node cannot
-///   tell is listed under an empty host, since it cannot be reached either way
+/// - v1: the endpoint type (KIP-919); all Moldau endpoints are broker endpoints
+/// - v2: fenced brokers on request (KIP-1073). A fenced broker whose address is unknown is listed
+///   with an empty host, since it is unreachable anyway
 public final class DescribeClusterHandler
         implements RequestHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
     private static final byte BROKERS = 1;
@@ -41,13 +41,12 @@ public final class DescribeClusterHandler
                             errorResponse(
                                     request,
                                     Errors.MISMATCHED_ENDPOINT_TYPE,
-                                    "This is a broker's endpoint; controllers have none of"
-                                            + " their own in this cluster.");
+                                    "This is a broker endpoint; this cluster has no separate controller endpoints.");
                     default ->
                             errorResponse(
                                     request,
                                     Errors.UNSUPPORTED_ENDPOINT_TYPE,
-                                    "There is no endpoint type %s."
+                                    "Unsupported endpoint type %s."
                                             .formatted(request.endpointType()));
                 });
     }

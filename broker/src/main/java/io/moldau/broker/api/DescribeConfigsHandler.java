@@ -27,15 +27,15 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /// `DescribeConfigs`, API key 32, versions 1–4.
 ///
-/// - v1: where each value comes from, and what it falls back to (KIP-226)
+/// - v1: the source and the synonyms of each value (KIP-226)
 /// - v3: types and documentation (KIP-569)
 /// - v4: flexible versions
 ///
-/// Topics, brokers (the empty name: what holds for all of them), loggers, groups and client
-/// metrics. A resource that cannot be described does not spoil the others.
+/// Describes topics, brokers (the empty name is the cluster-wide default), loggers, groups and
+/// client metrics. An error for one resource does not affect the others.
 public final class DescribeConfigsHandler
         implements RequestHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
-    /// So many resources are described on the event loop; more would keep it from others.
+    /// The most resources that are described on the event loop. More would delay other connections.
     private static final int FEW = 8;
 
     private final MetadataAccess metadata;
@@ -44,8 +44,8 @@ public final class DescribeConfigsHandler
     private final LogLevels levels;
     private final Supplier<List<CertificateTerm>> certificates;
 
-    /// @param settings the broker's settings in force
-    /// @param certificates for how long those of this node hold
+    /// @param settings the current broker configuration
+    /// @param certificates the validity of this node's certificates
     public DescribeConfigsHandler(
             int self,
             MetadataAccess metadata,
@@ -72,7 +72,8 @@ public final class DescribeConfigsHandler
                 : CompletableFuture.completedFuture(describe(request));
     }
 
-    /// An authorizer plug-in does not know the cluster's admins, so they are not super users then.
+    /// Adds the cluster's admin users to `super.users`, unless an authorizer plug-in is configured:
+    /// a plug-in does not treat them as super users.
     private ConfigEntry withAdmins(ConfigEntry entry) {
         return Authorizers.plugin(settings.get()).isPresent()
                 ? entry
@@ -142,7 +143,8 @@ public final class DescribeConfigsHandler
         };
     }
 
-    /// The broker's settings for groups of KIP-848 have `group.` in front of the group's own name.
+    /// The broker-level default of a consumer group config (KIP-848) has the same name with the
+    /// prefix `group.`.
     private Function<String, Optional<ConfigEntry>> ofAllGroups() {
         var ofBroker =
                 settings.get().describeBroker().stream()
@@ -162,7 +164,7 @@ public final class DescribeConfigsHandler
                                 logger.getKey(),
                                 Optional.of(logger.getValue()),
                                 ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG)),
-                "The least level of events that this logger passes on.",
+                "The minimum level of the events that this logger writes.",
                 false,
                 false);
     }

@@ -16,9 +16,10 @@ import org.apache.kafka.common.security.token.delegation.TokenInformation;
 /// `DescribeDelegationToken`, API key 41, versions 1–3 (KIP-48).
 ///
 /// - v2: flexible versions
-/// - v3: who asked for a token (KIP-373)
+/// - v3: the requester of a token (KIP-373)
 ///
-/// Tells keys too. Which tokens a client may see is the access guard's business.
+/// The response includes the tokens' HMACs. The authorization layer removes the tokens that the
+/// client may not describe.
 public final class DescribeDelegationTokenHandler
         implements RequestHandler<
                 DescribeDelegationTokenRequestData, DescribeDelegationTokenResponseData> {

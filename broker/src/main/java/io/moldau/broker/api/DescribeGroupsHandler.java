@@ -18,14 +18,14 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v3: authorized operations (KIP-430)
 /// - v4: static members (KIP-345)
 /// - v5: flexible versions
-/// - v6: GROUP_ID_NOT_FOUND for a group that nobody knows, or that speaks another protocol; it was
-///   `Dead` before (KIP-1043)
+/// - v6: GROUP_ID_NOT_FOUND for a group that is unknown or not a classic group; older versions
+///   report the state `Dead` (KIP-1043)
 public final class DescribeGroupsHandler
         implements RequestHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> {
     private static final short NOT_FOUND_VERSION = 6;
     private static final String DEAD = "Dead";
 
-    /// What may be done to a group where nothing is forbidden.
+    /// The authorized operations on a group when no authorizer is configured.
     static final int ALL_OPERATIONS =
             bit(AclOperation.READ)
                     | bit(AclOperation.DELETE)

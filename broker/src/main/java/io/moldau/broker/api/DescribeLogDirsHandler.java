@@ -15,14 +15,14 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeLogDirs`, API key 35, versions 1–5.
 ///
-/// - v3: an error for the whole answer
-/// - v4: how large each directory's disk is and how much of it is left (KIP-827)
-/// - v5: whether a directory is cordoned (KIP-1066); one whose disk is nearly full is
+/// - v3: a top-level error code
+/// - v4: the total and usable bytes of each directory's volume (KIP-827)
+/// - v5: whether a directory is cordoned (KIP-1066); true if its disk is nearly full
 ///
-/// A directory whose disk has failed is `KAFKA_STORAGE_ERROR`.
+/// A directory whose disk has failed has the error `KAFKA_STORAGE_ERROR`.
 ///
-/// No topics (null) means all of them. The lag is that of a replica that is being moved between
-/// directories; there is none.
+/// A null topic list means all topics. The offset lag is always 0, because replicas are never moved
+/// between directories.
 public final class DescribeLogDirsHandler
         implements RequestHandler<DescribeLogDirsRequestData, DescribeLogDirsResponseData> {
     private final LogDirs directories;

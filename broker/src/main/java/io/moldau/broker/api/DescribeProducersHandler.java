@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeProducers`, API key 61, version 0.
 ///
-/// The idempotent producers that a partition's leader remembers (KIP-664).
+/// Returns the producer state of a partition (KIP-664).
 public final class DescribeProducersHandler
         implements RequestHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
     private final Partitions partitions;
@@ -57,7 +57,7 @@ public final class DescribeProducersHandler
             return CompletableFuture.completedFuture(
                     refused(name.partition(), Errors.INVALID_TOPIC_EXCEPTION, refusal.get()));
         }
-        // An admin may ask one node for what its replica knows.
+        // The admin client may query a specific replica, so followers respond too.
         return switch (partitions.keeping(name, -1)) {
             case Lookup.Found(var partition) ->
                     CompletableFuture.supplyAsync(() -> describe(partition), partition.shard());
@@ -67,7 +67,7 @@ public final class DescribeProducersHandler
                                     name.partition(),
                                     error,
                                     error == Errors.UNKNOWN_TOPIC_OR_PARTITION
-                                            ? "There is no partition " + name + "."
+                                            ? "Unknown partition " + name + "."
                                             : "Partition %s is led by node %s."
                                                     .formatted(name, leader)));
         };

@@ -21,13 +21,13 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeQuorum`, API key 55, versions 0–2.
 ///
-/// The metadata quorum, as its leader knows it, as the one partition of `__cluster_metadata` that
-/// Kafka's tools know: Raft's term is the leader epoch; the high watermark is the index after the
-/// last committed entry.
+/// Describes the metadata quorum from its leader's view, as the single partition of
+/// `__cluster_metadata` that Kafka's tools expect. The leader epoch is the Raft term, and the high
+/// watermark is the index after the last committed entry.
 ///
-/// - v1: when each replica was last heard of and last caught up (KIP-836)
-/// - v2: directory ids, and where the nodes are reached (KIP-853). Tools that look for controllers
-///   are told the nodes' client listeners: there are no others
+/// - v1: the last fetch and last caught-up timestamps of each replica (KIP-836)
+/// - v2: directory ids and node endpoints (KIP-853). Tools that look for controllers receive the
+///   nodes' client listeners, because there are no separate controller listeners
 public final class DescribeQuorumHandler
         implements RequestHandler<DescribeQuorumRequestData, DescribeQuorumResponseData> {
     private static final int METADATA_PARTITION = 0;
@@ -62,7 +62,7 @@ public final class DescribeQuorumHandler
             RequestContext context, DescribeQuorumRequestData request, QuorumStatus quorum) {
         var response = new DescribeQuorumResponseData();
         boolean described = false;
-        // Kafka does not know a quorum that is asked about together with anything else.
+        // As in Kafka, the metadata partition is unknown unless it is the only one in the request.
         boolean isAlone =
                 request.topics().size() == 1
                         && request.topics().getFirst().partitions().size() == 1;
@@ -121,7 +121,7 @@ public final class DescribeQuorumHandler
         Stream.concat(quorum.voters().stream(), quorum.observers().stream())
                 .map(replica -> metadata.image().node(replica.id()))
                 .filter(node -> node != null)
-                .distinct() // While its part changes, a node may be both.
+                .distinct() // Listed as both during a role change.
                 .forEach(node -> response.nodes().add(node(node, context)));
     }
 
@@ -150,7 +150,7 @@ public final class DescribeQuorumHandler
         return new PartitionData()
                 .setPartitionIndex(index)
                 .setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                .setErrorMessage("%s-%s is not kept by a quorum.".formatted(topic, index));
+                .setErrorMessage("%s-%s is not the metadata quorum's partition.".formatted(topic, index));
     }
 
     @Override

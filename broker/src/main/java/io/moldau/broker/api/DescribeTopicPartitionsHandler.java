@@ -17,9 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeTopicPartitions`, API key 75, version 0.
 ///
-/// Metadata in pages, with the eligible leader replicas (KIP-966): topics by name, and as many
-/// partitions as the client asks for but never more than the limit. The cursor names the first
-/// partition that did not fit; no topics means all of them.
+/// Returns paginated metadata, including the eligible leader replicas (KIP-966). Topics are sorted
+/// by name, and a page has as many partitions as the client requests, up to the broker's limit. The
+/// cursor is the first partition that did not fit. An empty topic list means all topics.
 public final class DescribeTopicPartitionsHandler
         implements RequestHandler<
                 DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
@@ -59,7 +59,7 @@ public final class DescribeTopicPartitionsHandler
         if (cursor.partitionIndex() < 0 || (rest.isEmpty() && !names.isEmpty())) {
             return CompletableFuture.completedFuture(
                     errorResponse(
-                            request, Errors.INVALID_REQUEST, "The cursor points at nothing."));
+                            request, Errors.INVALID_REQUEST, "The cursor is invalid."));
         }
         return CompletableFuture.completedFuture(
                 page(
@@ -71,7 +71,8 @@ public final class DescribeTopicPartitionsHandler
                         cursor.topicName()));
     }
 
-    /// @param startAt first partition of the topic `startIn`; the others begin with theirs
+    /// @param startAt the first partition to return of the topic `startIn`; other topics start at
+    ///     partition 0
     private DescribeTopicPartitionsResponseData page(
             RequestContext context,
             DescribeTopicPartitionsRequestData request,

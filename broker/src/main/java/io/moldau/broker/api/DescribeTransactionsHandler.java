@@ -17,8 +17,8 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData.Transact
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// `DescribeTransactions`, API key 65, version 0: whose a transactional id is, and which partitions
-/// its open transaction writes to.
+/// `DescribeTransactions`, API key 65, version 0: returns the producer of a transactional id and
+/// the partitions of its open transaction.
 public final class DescribeTransactionsHandler
         implements RequestHandler<
                 DescribeTransactionsRequestData, DescribeTransactionsResponseData> {
@@ -86,7 +86,8 @@ public final class DescribeTransactionsHandler
                 byTopic.computeIfAbsent(name, _ -> new ArrayList<>()).add(partition.partition());
             }
         }
-        // In Kafka, offsets are records in the partition of the group's coordinator.
+        // Kafka stores offsets in the group's `__consumer_offsets` partition, so that partition is
+        // listed.
         transaction.open().offsets().keySet().stream()
                 .flatMap(group -> CoordinatorSeat.of(group, image).stream())
                 .map(CoordinatorSeat::partition)

@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeUserScramCredentials`, API key 50, version 0 (KIP-554).
 ///
-/// Tells of each user the mechanisms and their iterations, and nothing that a password could be
-/// found from. No names mean all users.
+/// Returns each user's mechanisms and iteration counts, and nothing from which a password could be
+/// derived. A null or empty user list means all users.
 public final class DescribeUserScramCredentialsHandler
         implements RequestHandler<
                 DescribeUserScramCredentialsRequestData, DescribeUserScramCredentialsResponseData> {
@@ -48,7 +48,7 @@ public final class DescribeUserScramCredentialsHandler
                                                 : refused(
                                                         name,
                                                         Errors.DUPLICATE_RESOURCE,
-                                                        "The user '%s' is named more than once."
+                                                        "The request contains the user '%s' more than once."
                                                                 .formatted(name))));
         return CompletableFuture.completedFuture(response);
     }
@@ -68,7 +68,7 @@ public final class DescribeUserScramCredentialsHandler
             return refused(
                     name,
                     Errors.RESOURCE_NOT_FOUND,
-                    "There is no user '%s' with a SCRAM credential.".formatted(name));
+                    "The user '%s' has no SCRAM credential.".formatted(name));
         }
         var result = new DescribeUserScramCredentialsResult().setUser(name);
         new TreeMap<>(user.credentials())

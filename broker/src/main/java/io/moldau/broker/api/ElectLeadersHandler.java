@@ -18,11 +18,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `ElectLeaders`, API key 43, versions 0–2.
 ///
-/// - v0: preferred leaders (KIP-183)
-/// - v1: also any leader at all, at the price of records (KIP-460); an error for the whole answer
+/// - v0: preferred leader election (KIP-183)
+/// - v1: unclean leader election, which may lose records (KIP-460); a top-level error code
 /// - v2: flexible versions
 ///
-/// No topics means all of them, and then nothing is told of those that needed no election.
+/// A null topic list means all partitions; the response then omits those that needed no election.
 public final class ElectLeadersHandler
         implements RequestHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
     private final MetadataAccess metadata;
@@ -45,7 +45,7 @@ public final class ElectLeadersHandler
                     errorResponse(
                                     request,
                                     Errors.INVALID_REQUEST,
-                                    "There is no election type %s."
+                                    "Unknown election type %s."
                                             .formatted(request.electionType()))
                             .setErrorCode(Errors.INVALID_REQUEST.code()));
         }
@@ -86,7 +86,7 @@ public final class ElectLeadersHandler
                 yield response;
             }
             case Outcome.Accepted other ->
-                    throw new IllegalStateException("an election came to " + other);
+                    throw new IllegalStateException("unexpected outcome of a leader election: " + other);
         };
     }
 
@@ -101,8 +101,8 @@ public final class ElectLeadersHandler
                 .setErrorMessage(reply.message());
     }
 
-    /// Version 0 has no room for an error of the whole answer: each partition carries it, and only
-    /// where none was named it stands alone.
+    /// Version 0 has no top-level error code, so the error is set on each partition. The top-level
+    /// code is used only if the request has a null topic list.
     @Override
     public ElectLeadersResponseData errorResponse(
             ElectLeadersRequestData request, Errors error, String message) {

@@ -9,12 +9,12 @@ import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// `EndTxn`, API key 26, versions 0–5: commits a transaction or aborts it. Answered when that is
-/// durable; the partitions' leaders write their markers meanwhile.
+/// `EndTxn`, API key 26, versions 0–5: commits or aborts a transaction. The response is sent when
+/// the decision is durable; the partition leaders write the markers asynchronously.
 ///
-/// - v2: PRODUCER_FENCED in the place of INVALID_PRODUCER_EPOCH (KIP-588)
+/// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH (KIP-588)
 /// - v3: flexible versions
-/// - v5: the producer goes on in its next epoch, which is told (KIP-890)
+/// - v5: the producer epoch is bumped and returned in the response (KIP-890)
 public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, EndTxnResponseData> {
     private static final short FENCED_VERSION = 2;
     private static final short NEXT_EPOCH_VERSION = 5;

@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v2: flexible versions
 ///
-/// For the token's owner and renewers. A negative period ends it at once, even one that has
-/// expired.
+/// Allowed for the token's owner and renewers. A negative period removes the token immediately,
+/// even if it has already expired.
 public final class ExpireDelegationTokenHandler
         implements RequestHandler<
                 ExpireDelegationTokenRequestData, ExpireDelegationTokenResponseData> {

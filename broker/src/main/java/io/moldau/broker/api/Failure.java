@@ -11,27 +11,27 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What the protocol calls something that went wrong, and a sentence for those who read it. The one
-/// place that knows: whoever answers for a failed future asks here.
+/// Maps an exception to a protocol error code and a message. All code that builds a response for a
+/// failed future uses this mapping.
 ///
-/// UNKNOWN_SERVER_ERROR is left for our own mistakes. Clients take it for the end of the matter,
-/// where they would have tried again after anything that passes.
+/// UNKNOWN_SERVER_ERROR is reserved for bugs in the broker. Clients treat it as fatal, so transient
+/// failures must map to retriable errors.
 ///
-/// @param cause what really failed, without the futures that it came through
+/// @param cause the exception, without its `CompletionException` and `ExecutionException` wrappers
 public record Failure(Errors error, String message, Throwable cause) {
 
-    /// @param asked the request that failed: what passes has another name for each kind of them
+    /// @param asked the API of the failed request; the retriable error code depends on it
     public static Failure of(ApiKeys asked, Throwable failure) {
         var cause = causeOf(failure);
         return switch (cause) {
             case QuorumUnavailableException _, NotLeaderException _, TimeoutException _ ->
-                    new Failure(later(asked), sentence("The change is not decided", cause), cause);
+                    new Failure(later(asked), sentence("The change is not known to be committed", cause), cause);
             case RejectedExecutionException _ ->
-                    new Failure(later(asked), "The broker is stopping.", cause);
+                    new Failure(later(asked), "The broker is shutting down.", cause);
             case UncheckedIOException _, IOException _ ->
                     new Failure(
                             Errors.KAFKA_STORAGE_ERROR,
-                            "The disk failed; the log says how.",
+                            "A disk operation failed. See the broker's log.",
                             cause);
             default -> known(cause);
         };
@@ -46,7 +46,7 @@ public record Failure(Errors error, String message, Throwable cause) {
         return cause;
     }
 
-    /// Nothing of our own mistakes is for clients.
+    /// Uses Kafka's own mapping. The message of an unexpected exception is not exposed to clients.
     private static Failure known(Throwable cause) {
         var error = Errors.forException(cause);
         boolean ours = error == Errors.UNKNOWN_SERVER_ERROR || cause.getMessage() == null;
@@ -57,7 +57,7 @@ public record Failure(Errors error, String message, Throwable cause) {
         return cause.getMessage() == null ? fact + "." : fact + ": " + cause.getMessage() + ".";
     }
 
-    /// The error after which clients ask again, for a while or for ever, as their settings say.
+    /// Returns the error code on which clients retry this API, within their configured limits.
     private static Errors later(ApiKeys asked) {
         return switch (asked) {
             case FIND_COORDINATOR,

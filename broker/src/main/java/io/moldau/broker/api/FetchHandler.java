@@ -35,22 +35,22 @@ import org.jspecify.annotations.Nullable;
 
 /// `Fetch`, API key 1, versions 4–18.
 ///
-/// - v4: isolation level; who reads committed records only is told the last stable offset, and
-///   which transactions before it were aborted
+/// - v4: isolation level; `read_committed` consumers receive the last stable offset and the aborted
+///   transactions below it
 /// - v5: log start offset
 /// - v7: fetch sessions (KIP-227)
-/// - v9: the current leader epoch, so that a deposed leader or a stale client is found out
-///   (KIP-320)
-/// - v11: the reader's rack; it is sent to a replica in the same one, and any replica may be read
-///   (KIP-392)
-/// - v12: the last fetched epoch and a diverging epoch in return (KIP-595); flexible versions
+/// - v9: the current leader epoch, which detects a stale leader or a stale client (KIP-320)
+/// - v11: the consumer's rack; the consumer is redirected to a replica in that rack, and may fetch
+///   from any replica (KIP-392)
+/// - v12: the last fetched epoch in the request and the diverging epoch in the response (KIP-595);
+///   flexible versions
 /// - v13: topics by id (KIP-516)
-/// - v16: the leader's address along with NOT_LEADER_OR_FOLLOWER (KIP-951)
-/// - v15, v17, v18: fields for Kafka's own replicas, which do not fetch here
+/// - v16: the leader's address with NOT_LEADER_OR_FOLLOWER (KIP-951)
+/// - v15, v17, v18: fields for Kafka's follower fetches; Moldau's followers do not use Fetch
 ///
-/// `max_bytes` and `partition_max_bytes` are soft: the first batch of the answer is returned whole,
-/// however large it is. A partition for whose first batch there is no room then has no records; in
-/// a session it comes before those that had some next time.
+/// `max_bytes` and `partition_max_bytes` are soft limits: the first batch of the response is
+/// returned whole, regardless of its size. A later partition whose first batch does not fit returns
+/// no records. In the next fetch of a session, it precedes the partitions that returned records.
 public final class FetchHandler implements RequestHandler<FetchRequestData, FetchResponseData> {
     private static final byte READ_COMMITTED = 1;
     private static final short FIRST_WITH_RACKS = 11;
@@ -64,10 +64,10 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
     private final ReadableTopics readable;
     private final OutOfRange outOfRange;
 
-    /// @param metadata is asked who leads before a reader is told to begin anew
-    /// @param nearest where a consumer of a known rack is sent
+    /// @param metadata used to confirm leadership before OFFSET_OUT_OF_RANGE is returned
+    /// @param nearest selects the preferred read replica for a consumer's rack
     /// @param responseBytesMax `fetch.max.bytes` of the broker
-    /// @param readable is asked at every fetch: a session outlives what is allowed
+    /// @param readable checked on every fetch, because ACLs can change during a fetch session
     public FetchHandler(
             Partitions partitions,
             MetadataAccess metadata,
@@ -95,7 +95,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             RequestContext context, FetchRequestData request) {
         return switch (sessions.plan(
                 request, context.apiVersion(), context.apiVersion() >= FIRST_WITH_IDS)) {
-            // The error is the session's, so no partition is named.
+            // A session error is top-level, so the response lists no partitions.
             case FetchPlan.Refused(var error) ->
                     CompletableFuture.completedFuture(
                             new FetchResponseData().setErrorCode(error.code()));
@@ -160,12 +160,13 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             }
             items.add(isReadable ? itemOf(context, request, target, left) : FetchItem.denied());
             before = target;
-            left = Math.max(0, left); // Who wants less than nothing goes without the first one.
+            left = Math.max(0, left); // A negative limit applies only to the first partition.
         }
         return items;
     }
 
-    /// A topic that does not exist is left to the look-up, unless its name says whose it would be.
+    /// An unknown topic id passes, and the partition lookup reports it. A topic name is authorized
+    /// whether or not the topic exists.
     private boolean isReadable(RequestContext context, FetchTarget target, ReadableTopics allowed) {
         if (allowed.equals(ReadableTopics.ALL)) {
             return true;
@@ -195,7 +196,8 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                         .toArray(CompletableFuture[]::new));
     }
 
-    /// The client may have been told of a new leader by a node that is ahead of this one.
+    /// Waits for the client's leader epoch, which it may have learned from a node with newer
+    /// metadata than this one.
     private CompletableFuture<Boolean> awaitEpoch(FetchTarget target) {
         var topic = target.topic().isEmpty() ? partitions.image().topic(target.topicId()) : null;
         var name = topic == null ? target.topic() : topic.name();
@@ -256,7 +258,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
         return anyReplica ? partitions.keeping(name, epoch) : partitions.leading(name, epoch);
     }
 
-    /// A follower serves whoever comes; the leader sends away who has a nearer replica.
+    /// A follower serves every consumer. The leader redirects a consumer that has a closer replica.
     private FetchItem placed(FetchItem item, Partition partition, String rack) {
         var leadership = partition.leadership();
         int nearer =
@@ -266,7 +268,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
         return item.fromAnyReplica().nearerAt(nearer);
     }
 
-    /// Builds one response out of what was found, within the bytes that the client wants at most.
+    /// Builds one response from the fetched items, within the byte limit of the request.
     private final class Answer {
         private final RequestContext context;
         private final FetchRequestData request;

@@ -14,17 +14,17 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// `FindCoordinator`, API key 10, versions 0–6.
 ///
-/// A group is coordinated by the leader of the partition of `__consumer_offsets` that its id hashes
-/// to, a transactional producer likewise by one of `__transaction_state`. The address is that of
-/// the listener which the client came in on.
+/// The coordinator of a group is the leader of the `__consumer_offsets` partition that the group id
+/// hashes to. Transactional ids use `__transaction_state` in the same way. The returned address is
+/// that of the listener that the client connected to.
 ///
-/// - v1: what kind of coordinator; error messages
+/// - v1: the key type; error messages
 /// - v3: flexible versions
-/// - v4: many keys at once (KIP-699)
+/// - v4: batches of keys (KIP-699)
 /// - v6: share groups (KIP-932)
 ///
-/// Share groups are refused in a sentence: a client that were told to retry would wait for
-/// something that never comes.
+/// Share groups are rejected with a non-retriable error and a message; with a retriable error the
+/// client would retry forever.
 public final class FindCoordinatorHandler
         implements RequestHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
     private static final short BATCH_VERSION = 4;
@@ -78,9 +78,9 @@ public final class FindCoordinatorHandler
 
     private static String notServed(byte keyType) {
         if (keyType == CoordinatorType.SHARE.id()) {
-            return "Share groups are not served by this version of the broker.";
+            return "Share groups are not supported by this version of the broker.";
         }
-        return "There is no coordinator of type " + keyType + ".";
+        return "Unknown coordinator type " + keyType + ".";
     }
 
     private Coordinator coordinator(RequestContext context, boolean isGroup, String id) {
@@ -91,7 +91,7 @@ public final class FindCoordinatorHandler
         if (node.isEmpty()) {
             return refused(
                     Errors.COORDINATOR_NOT_AVAILABLE,
-                    "No node coordinates %s at present.".formatted(id));
+                    "No coordinator is currently available for %s.".formatted(id));
         }
         return node.flatMap(leader -> addresses.of(leader, context))
                 .map(address ->

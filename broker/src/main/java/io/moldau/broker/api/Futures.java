@@ -5,10 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// Answers that become complete part by part.
+/// Utilities for responses that are assembled from several futures.
 final class Futures {
-    /// For what takes longer than the event loop, or the thread that applies metadata, should be
-    /// kept from others.
+    /// Runs work that is too slow for the event loop or for the thread that applies metadata.
     static final Executor ASIDE = Thread::startVirtualThread;
 
     /// The most entries of a request that [#offloadIfMany] handles on the calling thread.
@@ -25,7 +24,7 @@ final class Futures {
                 : CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, ASIDE);
     }
 
-    /// All results, in the order of `futures`.
+    /// Completes with all results, in the order of `futures`.
     static <T> CompletableFuture<List<T>> inOrder(List<CompletableFuture<T>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());

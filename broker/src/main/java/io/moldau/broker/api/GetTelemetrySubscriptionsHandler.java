@@ -12,15 +12,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/// `GetTelemetrySubscriptions`, API key 71, version 0: which of its own metrics a client is to send
-/// (KIP-714).
+/// `GetTelemetrySubscriptions`, API key 71, version 0: returns the metrics that a client should
+/// push (KIP-714).
 ///
-/// Clients hear of this key only while the cluster has a subscription, as they do of Kafka with a
-/// plug-in that takes their metrics: the others neither ask nor log anything.
+/// This API is advertised only while the cluster has a subscription, just as Kafka advertises it
+/// only with a telemetry plug-in. Otherwise clients neither send the request nor log anything about
+/// it.
 public final class GetTelemetrySubscriptionsHandler
         implements RequestHandler<
                 GetTelemetrySubscriptionsRequestData, GetTelemetrySubscriptionsResponseData> {
-    /// The best first, which clients take.
+    /// In order of preference; clients use the first that they support.
     private static final List<Byte> COMPRESSIONS =
             Stream.of(
                             CompressionType.ZSTD,

@@ -14,9 +14,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `IncrementalAlterConfigs`, API key 44, versions 0–1.
 ///
-/// Sets, deletes, appends to and subtracts from single settings (KIP-339) of topics, brokers,
-/// loggers (KIP-412), groups and client metrics. The changes of one resource are made all or none;
-/// they hold without a restart.
+/// Sets, deletes, appends to and subtracts from individual config entries (KIP-339) of topics,
+/// brokers, loggers (KIP-412), groups and client metrics. The changes to one resource are atomic,
+/// and take effect without a restart.
 ///
 /// - v1: flexible versions
 public final class IncrementalAlterConfigsHandler
@@ -56,7 +56,7 @@ public final class IncrementalAlterConfigsHandler
                 return CompletableFuture.completedFuture(
                         new Reply(
                                 Errors.INVALID_REQUEST,
-                                "There is no operation %s on a setting."
+                                "Unknown config operation %s."
                                         .formatted(config.configOperation())));
             }
             steps.add(new Step(op, config.name(), config.value()));

@@ -13,16 +13,16 @@ import org.slf4j.LoggerFactory;
 
 /// `InitProducerId`, API key 22, versions 0–5.
 ///
-/// An idempotent producer is given an id of its own and epoch 0. One that lost count of its
-/// sequences raises its epoch by itself (KIP-360), so whoever comes here again gets a new id.
+/// An idempotent producer receives a new producer id with epoch 0 for every request. After a
+/// sequence error it bumps its epoch locally (KIP-360).
 ///
-/// A transactional one gets what belongs to its transactional id, in an epoch that fences whoever
-/// had it before; what that one left open is aborted first.
+/// A transactional producer receives the producer id of its transactional id, with an epoch that
+/// fences the previous producer. An open transaction of that producer is aborted first.
 ///
 /// - v2: flexible versions
-/// - v3: the producer's present id and epoch
-/// - v4: PRODUCER_FENCED in the place of INVALID_PRODUCER_EPOCH (KIP-588)
-/// - v5: error codes of transactions
+/// - v3: the producer's current id and epoch
+/// - v4: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH (KIP-588)
+/// - v5: transaction error codes
 public final class InitProducerIdHandler
         implements RequestHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
     private static final Logger LOGGER = LoggerFactory.getLogger(InitProducerIdHandler.class);
@@ -67,8 +67,7 @@ public final class InitProducerIdHandler
                     .addKeyValue("transactionalId", request.transactionalId())
                     .addKeyValue("clientId", context.clientId())
                     .log(
-                            "producer refused: transactions are served once the cluster's upgrade is"
-                                    + " finalized, see moldau cluster upgrade status");
+                            "rejected transactional producer: the cluster upgrade is not finalized, see moldau cluster upgrade status");
             return CompletableFuture.completedFuture(refused(Errors.UNSUPPORTED_VERSION));
         }
         if (!transactions.allows(request.transactionTimeoutMs())) {
@@ -89,7 +88,7 @@ public final class InitProducerIdHandler
                                                     FENCED_VERSION, context, asFenced(error)));
                             case Outcome.Accepted other ->
                                     throw new IllegalStateException(
-                                            "beginning a producer came to " + other);
+                                            "unexpected outcome of a producer initialization: " + other);
                         });
     }
 

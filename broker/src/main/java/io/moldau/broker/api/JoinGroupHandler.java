@@ -23,13 +23,13 @@ import org.slf4j.event.Level;
 
 /// `JoinGroup`, API key 11, versions 0–9.
 ///
-/// - v1: the rebalance timeout apart from the session timeout (KIP-62)
-/// - v4: a new member gets its id first and joins with the second call (KIP-394)
+/// - v1: a rebalance timeout separate from the session timeout (KIP-62)
+/// - v4: a new member first receives its id and joins with a second request (KIP-394)
 /// - v5: static members (KIP-345)
 /// - v6: flexible versions
-/// - v7: the answer names the protocol type (KIP-559); the protocol name may be null
+/// - v7: the response includes the protocol type (KIP-559); the protocol name may be null
 /// - v8: the reason (KIP-800)
-/// - v9: a leader that came back may skip the assignment (KIP-814)
+/// - v9: a rejoining static leader may skip the assignment (KIP-814)
 public final class JoinGroupHandler
         implements RequestHandler<JoinGroupRequestData, JoinGroupResponseData> {
     private static final RareLog REJECTIONS =
@@ -71,7 +71,7 @@ public final class JoinGroupHandler
                 });
     }
 
-    /// The response has no field for a message.
+    /// Logs the reason, because the response has no field for an error message.
     private void logTooLarge(RequestContext context, JoinGroupRequestData request) {
         long bytes =
                 request.protocols().stream()
@@ -143,7 +143,7 @@ public final class JoinGroupHandler
     @Override
     public JoinGroupResponseData errorResponse(
             JoinGroupRequestData request, Errors error, String message) {
-        // Empty and not null: that can be written at every version.
+        // An empty protocol name can be serialized at every version; null cannot.
         return new JoinGroupResponseData().setErrorCode(error.code()).setProtocolName("");
     }
 }

@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Where the client should go instead: collected while an answer is built, and put at its end
+/// Collects the current leaders while a response is built, and adds their endpoints to the response
 /// (KIP-951).
 final class LeaderHints {
-    /// How a response names a node; each schema has its own class for it.
+    /// Adds a node endpoint to a response; each response schema has its own class for it.
     @FunctionalInterface
     interface Writer {
         void node(int id, String host, int port, String rack);
@@ -35,8 +35,8 @@ final class LeaderHints {
         }
     }
 
-    /// False at versions that have no room for it, and cannot be written with it: older clients ask
-    /// for metadata.
+    /// Returns false for versions that lack the fields and would fail to serialize with them. Older
+    /// clients refresh their metadata instead.
     boolean understood() {
         short since = context.apiKey() == ApiKeys.FETCH ? FETCH_VERSION : PRODUCE_VERSION;
         return context.apiVersion() >= since;

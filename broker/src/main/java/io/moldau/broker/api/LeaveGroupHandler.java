@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `LeaveGroup`, API key 13, versions 0–5.
 ///
-/// - v3: many members at once, static ones by their instance id (KIP-345)
+/// - v3: batches of members; static members are identified by instance id (KIP-345)
 /// - v4: flexible versions
 /// - v5: the reason (KIP-800)
 public final class LeaveGroupHandler

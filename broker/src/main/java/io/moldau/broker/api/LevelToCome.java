@@ -7,8 +7,9 @@ import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Commands that a cluster takes from some feature level on. A new one reaches it a moment after
-/// its nodes have registered, and whoever asks in that moment waits for it.
+/// Submits commands that require a minimum feature level. A new cluster finalizes its level shortly
+/// after its nodes have registered, so a command that arrives before then waits instead of being
+/// rejected.
 final class LevelToCome {
     private static final long LOOK_EVERY_MS = 50;
     private static final int LOOKS = 100;

@@ -15,8 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// `ListConfigResources`, API key 74, versions 0–1.
 ///
 /// - v0: client metrics subscriptions (KIP-1000)
-/// - v1: any types of resources, all of them by default (KIP-1142). Topics and brokers are listed
-///   whether or not they have settings of their own, the others if they have
+/// - v1: any resource types, by default all (KIP-1142). Topics, brokers and broker loggers are
+///   always listed; other resources only if they have a configuration
 public final class ListConfigResourcesHandler
         implements RequestHandler<ListConfigResourcesRequestData, ListConfigResourcesResponseData> {
     private static final List<ConfigResource.Type> ALL =

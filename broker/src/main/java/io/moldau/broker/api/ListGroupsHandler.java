@@ -15,11 +15,10 @@ import org.apache.kafka.common.protocol.Errors;
 /// `ListGroups`, API key 16, versions 0–5.
 ///
 /// - v3: flexible versions
-/// - v4: by state (KIP-518)
-/// - v5: by type (KIP-848)
+/// - v4: filter by state (KIP-518)
+/// - v5: filter by type (KIP-848)
 ///
-/// A filter that names no state or type that exists finds nothing; upper and lower case are the
-/// same.
+/// Filters are case-insensitive. An unknown state or type matches no group.
 public final class ListGroupsHandler
         implements RequestHandler<ListGroupsRequestData, ListGroupsResponseData> {
     private final GroupCoordinator groups;

@@ -22,21 +22,22 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /// `ListOffsets`, API key 2, versions 1–11.
 ///
-/// - v2: isolation level: the log ends at the last stable offset, or at the high watermark
-/// - v4: the current leader epoch, so that a deposed leader is found out (KIP-320)
-/// - v5: a new leader says that it does not know yet where the log ends (KIP-207)
+/// - v2: isolation level: the latest offset is the last stable offset or the high watermark
+/// - v4: the current leader epoch, which detects a stale leader (KIP-320)
+/// - v5: OFFSET_NOT_AVAILABLE while a new leader does not know its high watermark (KIP-207)
 /// - v6: flexible versions
 /// - v7: the offset with the largest timestamp (KIP-734)
-/// - v8: the earliest local offset (KIP-405); every offset here is local, so it equals the earliest
-/// - v9: the last tiered offset (KIP-1005), and v11 the first one not tiered yet (KIP-1023):
-///   nothing is tiered
+/// - v8: the earliest local offset (KIP-405); without tiered storage it equals the earliest offset
+/// - v9: the last tiered offset (KIP-1005), and in v11 the earliest offset pending upload
+///   (KIP-1023); neither exists without tiered storage
 public final class ListOffsetsHandler
         implements RequestHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
     private static final byte READ_COMMITTED = 1;
     private static final short FIRST_WITH_EPOCHS = 4;
     private static final short FIRST_WITH_NOT_AVAILABLE = 5;
 
-    /// Since which version a special time stamp is understood. Other negative ones mean nothing.
+    /// The first version that supports each special timestamp. Other negative timestamps are
+    /// invalid.
     private static final Map<Long, Integer> SPECIAL_SINCE =
             Map.of(
                     ListOffsetsRequest.LATEST_TIMESTAMP, 1,
@@ -94,7 +95,7 @@ public final class ListOffsetsHandler
                 });
     }
 
-    /// A client finds its answers by the partition, so each is asked about once.
+    /// Rejects duplicate partitions, because the client matches the results by partition.
     private static Errors errorOf(ListOffsetsPartition query, short version, int times) {
         if (times > 1) {
             return Errors.INVALID_REQUEST;
@@ -107,8 +108,8 @@ public final class ListOffsetsHandler
                 || version >= SPECIAL_SINCE.getOrDefault(timestamp, Integer.MAX_VALUE);
     }
 
-    /// An older client, librdkafka for one, has no place for an epoch, and the answer could not be
-    /// written with one; nor does it know the error that came with KIP-207.
+    /// Adapts the result to older versions, which librdkafka uses, for example. They cannot
+    /// serialize a leader epoch, and do not define the error of KIP-207.
     private static ListOffsetsPartitionResponse asOfVersion(
             short version, ListOffsetsPartitionResponse answer) {
         if (version < FIRST_WITH_NOT_AVAILABLE
@@ -152,14 +153,16 @@ public final class ListOffsetsHandler
                 refused(query, Errors.KAFKA_STORAGE_ERROR));
     }
 
-    /// What a new leader cannot tell before it knows what earlier ones committed (KIP-207).
+    /// Returns true if the result depends on the high watermark, which a new leader does not know
+    /// at first (KIP-207).
     private static boolean isOfTheEnd(long timestamp) {
         return timestamp == ListOffsetsRequest.LATEST_TIMESTAMP
                 || timestamp == ListOffsetsRequest.MAX_TIMESTAMP
                 || timestamp >= 0;
     }
 
-    /// @param leaderEpoch which begins at the log's end while nothing was written in it
+    /// @param leaderEpoch the current leader epoch, which starts at the log end offset while it has
+    ///     no records
     private static Optional<TimestampOffset> offsetFor(
             PartitionLog log, long end, int leaderEpoch, long timestamp) {
         if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {

@@ -14,8 +14,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `ListPartitionReassignments`, API key 46, version 0 (KIP-455).
 ///
-/// Which partitions are on their way to other nodes, of those that are asked for or of all; what is
-/// not on its way is left out. `kafka-topics --describe` asks for every topic that it shows.
+/// Returns the reassignments in progress, for the requested partitions or for all. Partitions
+/// without a reassignment are omitted. `kafka-topics --describe` sends this request for every topic
+/// that it shows.
 public final class ListPartitionReassignmentsHandler
         implements RequestHandler<
                 ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {

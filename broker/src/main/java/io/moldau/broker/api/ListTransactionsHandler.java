@@ -14,11 +14,11 @@ import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionS
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// `ListTransactions`, API key 66, versions 0–2: the transactional ids that this node looks after;
-/// tools ask every node.
+/// `ListTransactions`, API key 66, versions 0–2: returns the transactional ids that this node
+/// coordinates. Tools send the request to every node.
 ///
-/// - v1: only those that have been open for so long (KIP-994)
-/// - v2: only those whose id matches a regular expression (KIP-1152)
+/// - v1: filter by the minimum duration of the open transaction (KIP-994)
+/// - v2: filter by a regular expression on the transactional id (KIP-1152)
 public final class ListTransactionsHandler
         implements RequestHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
     private static final List<String> STATES =

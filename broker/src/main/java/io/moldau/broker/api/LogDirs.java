@@ -19,13 +19,13 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// What lies in the data directories of this node.
+/// Describes the log directories of this node.
 @FunctionalInterface
 public interface LogDirs {
-    /// @param failure why it cannot be used; null while it can
-    /// @param full whether producers are refused for want of room
-    /// @param totalBytes -1 when unknown, as `usableBytes`
-    /// @param partitions with the bytes of their records
+    /// @param failure the reason why the directory is offline; null if it is online
+    /// @param full whether produce requests are rejected for lack of disk space
+    /// @param totalBytes -1 if unknown, like `usableBytes`
+    /// @param partitions the size of each partition in bytes
     record View(
             String path,
             @Nullable String failure,
@@ -34,12 +34,12 @@ public interface LogDirs {
             long usableBytes,
             Map<TopicPartition, Long> partitions) {}
 
-    /// Looks at every directory, and there at the partitions that `wanted` names. Does not block
-    /// the caller.
+    /// Describes every directory, with the partitions that match `wanted`. Does not block the
+    /// caller.
     CompletableFuture<List<View>> describe(Predicate<TopicPartition> wanted);
 
-    /// The directories that `partitions` live in. A log that nobody uses is not opened to be
-    /// measured: its files are.
+    /// Describes the directories of `partitions`. Sizes are read from the segment files, so idle
+    /// logs are not opened.
     static LogDirs of(Partitions partitions) {
         return wanted ->
                 CompletableFuture.supplyAsync(() -> views(partitions, wanted), Futures.ASIDE);
@@ -78,7 +78,7 @@ public interface LogDirs {
         }
     }
 
-    /// Segments may go while they are counted; what is gone counts nothing.
+    /// Segments may be deleted concurrently; the size counted so far is then returned.
     private static long sizeOf(Path folder) {
         long bytes = 0;
         try (var segments = Files.newDirectoryStream(folder, "*.log")) {

@@ -8,11 +8,11 @@ import java.util.TreeMap;
 
 /// The loggers of this process and their levels.
 public interface LogLevels {
-    /// The loggers by name with the levels in force.
+    /// Returns the effective level of each logger, by name.
     Map<String, String> levels();
 
-    /// Sets the level of a logger and of all below it; with no level they follow their parent
-    /// again.
+    /// Sets the level of a logger and its descendants. With an empty level they inherit from their
+    /// parent again.
     void set(String logger, Optional<String> level);
 
     static LogLevels ofThisProcess() {

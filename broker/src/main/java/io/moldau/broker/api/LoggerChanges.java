@@ -7,7 +7,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.LogLevelConfig;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Changes the levels of this process's loggers (KIP-412). They last as long as the process.
+/// Changes the levels of this process's loggers (KIP-412). The changes do not survive a restart.
 final class LoggerChanges {
     private static final String ROOT = "root";
 
@@ -17,7 +17,7 @@ final class LoggerChanges {
         this.levels = levels;
     }
 
-    /// All steps are checked before the first one is taken.
+    /// Validates all steps before it applies any.
     Reply change(List<ConfigChange.Step> steps, boolean validateOnly) {
         for (var step : steps) {
             var refusal = refusal(step);
@@ -37,7 +37,7 @@ final class LoggerChanges {
 
     private Optional<Reply> refusal(ConfigChange.Step step) {
         if (!exists(step.name())) {
-            return refused(Errors.INVALID_CONFIG, "There is no logger " + step.name() + ".");
+            return refused(Errors.INVALID_CONFIG, "Unknown logger " + step.name() + ".");
         }
         return switch (step.op()) {
             case SET ->
@@ -45,7 +45,7 @@ final class LoggerChanges {
                             ? Optional.empty()
                             : refused(
                                     Errors.INVALID_CONFIG,
-                                    "The level of %s cannot be %s; it can be one of %s."
+                                    "Cannot set the level of %s to %s; the valid levels are %s."
                                             .formatted(
                                                     step.name(),
                                                     step.value(),
@@ -54,16 +54,16 @@ final class LoggerChanges {
                     step.name().equals(ROOT)
                             ? refused(
                                     Errors.INVALID_REQUEST,
-                                    "The root logger has no parent whose level it could take.")
+                                    "The level of the root logger cannot be deleted.")
                             : Optional.empty();
             case APPEND, SUBTRACT ->
                     refused(
                             Errors.INVALID_REQUEST,
-                            "A level is no list, so " + step.op() + " means nothing.");
+                            "The operation " + step.op() + " is not supported for log levels.");
         };
     }
 
-    /// A name that leads to loggers stands for all of them.
+    /// A package prefix counts as a logger; it selects all loggers below it.
     private boolean exists(String name) {
         return levels.levels().keySet().stream()
                 .anyMatch(logger -> logger.equals(name) || logger.startsWith(name + "."));

@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Who asks for the leader of a partition, just when that one's connections broke, would be sent to
-/// a dead node and come back later each time. Such a question waits for the election that is under
-/// way, or until the node is back.
+/// Delays a leader lookup while the connection to a requested partition's leader has just been
+/// lost. The client would otherwise be sent to a dead node and retry with increasing backoff. The
+/// wait ends when a new leader is elected or the node reconnects.
 final class LostLeaders {
-    /// A node whose connection broke and that the cluster does not give up lives: then it is the
-    /// answer after all.
+    /// A disconnected node that has not been fenced within this time is assumed to be alive, and is
+    /// returned as the leader.
     private static final long WAIT_MS = 400;
 
     private static final long LOOK_MS = 5;
@@ -30,8 +30,8 @@ final class LostLeaders {
         this.asked = asked;
     }
 
-    /// Completes when none of the topics asked for is led by a node that was just lost: mostly at
-    /// once.
+    /// Completes when no requested topic has a leader that was just disconnected, which is usually
+    /// immediately.
     static CompletableFuture<Boolean> succeeded(
             MetadataAccess metadata, Connection connection, Supplier<Stream<TopicImage>> asked) {
         var question = new LostLeaders(metadata, connection, asked);

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What handlers make of the [MetadataStore]: a client is told an error that it knows, and hears of
-/// a change when every node serves it.
+/// Wraps the [MetadataStore] for request handlers. It maps failures to Kafka error codes, and can
+/// delay a response until every node has applied a change.
 public final class MetadataAccess {
     private final MetadataStore store;
     private final Visibility visibility;
@@ -25,9 +25,9 @@ public final class MetadataAccess {
         return store.image();
     }
 
-    /// Completes once the command is durable and [#image()] shows what it did. Never fails: what
-    /// nobody has decided in time is refused with an error that clients retry, so that one part of
-    /// a request does not spoil the others.
+    /// Completes once the command is durable and visible in [#image()]. Never fails: a command that
+    /// is not committed in time yields a retriable error, so that one item of a request does not
+    /// fail the others.
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
         return LevelToCome.submit(store, command).exceptionally(MetadataAccess::undecided);
     }
@@ -42,14 +42,14 @@ public final class MetadataAccess {
         return store.barrier();
     }
 
-    /// How far the other nodes have come.
+    /// Returns the tracker of the other nodes' applied metadata.
     Visibility visibility() {
         return visibility;
     }
 
-    /// Like [#submit], but an accepted command is answered only when every live node serves what it
-    /// did: a client that hears of a topic may produce to it through any of them. Bounded, since a
-    /// node that does not follow must not keep the others' clients waiting.
+    /// Like [#submit], but an accepted command completes only when every live node has applied it,
+    /// so that a client can produce to a new topic through any node. The wait is bounded, because a
+    /// lagging node must not block the clients of other nodes.
     public CompletableFuture<Outcome> submitForAll(MetadataCommand command) {
         return submitPlaced(command)
                 .thenCompose(outcome ->
@@ -72,7 +72,9 @@ public final class MetadataAccess {
                 : CompletableFuture.completedFuture(new Outcome.Refused(error, error.message()));
     }
 
-    /// Replicas are placed here, evenly. If a node has gone since, the metadata places them.
+    /// Computes a balanced replica assignment on this node. If a node is gone by the time the
+    /// command is applied, the original command is submitted and the metadata state machine assigns
+    /// the replicas.
     private CompletableFuture<Outcome> submitPlaced(MetadataCommand command) {
         var placed = TopicPlacement.placed(command, image());
         return placed.equals(command)
@@ -85,7 +87,7 @@ public final class MetadataAccess {
                                         : CompletableFuture.completedFuture(outcome));
     }
 
-    /// What a command comes to that may still be decided, or never.
+    /// Returns the result for a command whose outcome is unknown: it may still commit later.
     static Outcome undecided(Throwable failure) {
         var known = Failure.of(ApiKeys.CREATE_TOPICS, failure);
         return new Outcome.Refused(known.error(), known.message());

@@ -30,28 +30,28 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `Metadata`, API key 3, versions 0–13.
 ///
-/// - v0: no topics means all of them, and replicas that are down are left out
-/// - v1: null means all topics, none means none; controller, racks, internal topics
-/// - v4: whether a missing topic may be created
+/// - v0: an empty topic list means all topics, and offline replicas are omitted
+/// - v1: null means all topics and an empty list means none; controller, racks, internal topics
+/// - v4: whether missing topics may be auto-created
 /// - v5: offline replicas (KIP-112)
 /// - v7: leader epochs (KIP-320)
-/// - v8: authorized operations (KIP-430); those of the cluster until v10
-/// - v10: topic ids in the answer, v12: in the request as well (KIP-516)
-/// - v13: an error for the whole answer (KIP-1102), which this node never has
+/// - v8: authorized operations (KIP-430); those of the cluster only up to v10
+/// - v10: topic ids in the response, and from v12 in the request (KIP-516)
+/// - v13: a top-level error code (KIP-1102), which a normal response never sets
 ///
-/// A topic that is created because it was asked for is answered as soon as it is there, mostly
-/// within the same answer: the client need not come again. Whoever asked for others as well does
-/// not wait for it for long, and not at all while nothing can be created.
+/// An auto-created topic is usually included in the same response, so the client need not retry.
+/// The wait for the creation is short, because the request may include other topics, and is skipped
+/// while the quorum has no leader.
 public final class MetadataHandler
         implements RequestHandler<MetadataRequestData, MetadataResponseData> {
     private static final short TOPIC_ID_VERSION = 12;
 
-    /// The most topics without a name of their own in one response; clients treat the rest as
-    /// unknown. The response is a hash table by name, in which equal keys take cubic time.
+    /// The maximum number of topics with a null or duplicate name in one response; clients treat
+    /// the rest as unknown. The response is a hash table by name, in which equal keys take cubic
+    /// time.
     private static final int UNNAMED_TOPICS_MAX = 500;
 
-    /// Longest that an answer waits for topics to be created. Clients come again for what is
-    /// missing.
+    /// The maximum time that a response waits for auto-creation. Clients retry for missing topics.
     private static final long CREATION_WAIT_MS = 1_000;
 
     private final MetadataAccess metadata;
@@ -115,14 +115,14 @@ public final class MetadataHandler
             if (topic.name() == null) {
                 return CompletableFuture.completedFuture(
                         errorResponse(
-                                request, Errors.INVALID_REQUEST, "A topic has no name and no id."));
+                                request, Errors.INVALID_REQUEST, "A topic has neither a name nor an id."));
             }
             names.add(topic.name());
         }
         return create(context, request, names)
                 .thenApply(refused -> {
                     var answer = new Answer(context, request, metadata.image(), refused);
-                    // Growing the table would cost more than filling it.
+                    // Presized, because growing the table would cost more than filling it.
                     answer.response.setTopics(
                             new MetadataResponseData.MetadataResponseTopicCollection(names.size()));
                     names.forEach(answer::addByName);
@@ -142,7 +142,7 @@ public final class MetadataHandler
     private MetadataResponseData byId(RequestContext context, MetadataRequestData request) {
         if (context.apiVersion() < TOPIC_ID_VERSION) {
             return errorResponse(
-                    request, Errors.INVALID_REQUEST, "Topic ids are understood from v12 on.");
+                    request, Errors.INVALID_REQUEST, "Topic ids require version 12 or later.");
         }
         var answer = new Answer(context, request, metadata.image(), Map.of());
         request.topics().stream()
@@ -153,9 +153,9 @@ public final class MetadataHandler
         return answer.response;
     }
 
-    /// Creates what is missing, if that is wanted and allowed; completes when all of it is decided.
+    /// Auto-creates the missing topics, if both the request and the broker allow it.
     ///
-    /// @return topics that could not be created, and why
+    /// @return the errors of the topics that could not be created
     private CompletableFuture<Map<String, Errors>> create(
             RequestContext context, MetadataRequestData request, Set<String> names) {
         if (!request.allowAutoTopicCreation()
@@ -172,8 +172,7 @@ public final class MetadataHandler
         var created =
                 Futures.offloadIfMany(missing.size(), () -> createAll(missing, quota, refused));
         var _ = created.whenComplete((_, _) -> creationsInFlight.addAndGet(-missing.size()));
-        // The answer is made on the connection's thread: the one that applies metadata has others
-        // waiting.
+        // Build the response on the event loop, not on the thread that applies metadata.
         return created.copy()
                 .completeOnTimeout(null, CREATION_WAIT_MS, TimeUnit.MILLISECONDS)
                 .thenApplyAsync(_ -> refused, context.connection().eventLoop());
@@ -227,13 +226,13 @@ public final class MetadataHandler
                         outcome instanceof Outcome.Refused(var error, _)
                                         && error != Errors.TOPIC_ALREADY_EXISTS
                                         && error != Errors.THROTTLING_QUOTA_EXCEEDED
-                                        && error != Errors.REQUEST_TIMED_OUT // Not there yet.
+                                        && error != Errors.REQUEST_TIMED_OUT // Not created yet.
                                         && error != Errors.POLICY_VIOLATION // Unknown, as in Kafka.
                                 ? error
                                 : Errors.NONE);
     }
 
-    /// One answer in the making.
+    /// Builds one response.
     private final class Answer {
         final ClusterImage image;
         final MetadataResponseData response;
@@ -243,7 +242,7 @@ public final class MetadataHandler
         private final boolean liveReplicasOnly;
         private int unknownIds;
 
-        /// @param refused topics that could not be created, and why
+        /// @param refused the errors of the topics that could not be created
         Answer(
                 RequestContext context,
                 MetadataRequestData request,

@@ -18,8 +18,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Turns a wish for a topic into a command: defaults filled in, settings and assignment checked.
-/// What depends on the other topics and the nodes is left to the command's decision.
+/// Converts a requested topic into a `CreateTopic` command: fills in defaults and validates the
+/// configs and the replica assignment. Checks that depend on other topics or on the nodes are made
+/// when the command is applied.
 public final class NewTopics {
     private static final int BY_DEFAULT = -1;
 
@@ -27,14 +28,14 @@ public final class NewTopics {
     private final Supplier<BrokerConfig> settings;
     private final Policies policies;
 
-    /// @param settings the broker's settings in force
+    /// @param settings the current broker configuration
     public NewTopics(MetadataAccess metadata, Supplier<BrokerConfig> settings, Policies policies) {
         this.policies = policies;
         this.metadata = metadata;
         this.settings = settings;
     }
 
-    /// What a wish comes to before anything is decided.
+    /// The result of validating a requested topic.
     sealed interface Order {
         record Placeable(CreateTopic command) implements Order {}
 
@@ -82,12 +83,12 @@ public final class NewTopics {
         return configs;
     }
 
-    /// Checks all of `wish` that the other topics have no part in.
+    /// Performs all checks on `wish` that do not depend on other topics.
     Order order(CreatableTopic wish) {
         if (TopicNames.isReserved(wish.name())) {
             return new Order.Refused(
                     Errors.INVALID_REQUEST,
-                    "The name %s is kept for the cluster's own metadata.".formatted(wish.name()));
+                    "The topic name %s is reserved for the cluster metadata.".formatted(wish.name()));
         }
         var refusal = TopicNames.refusal(wish.name());
         if (refusal.isPresent()) {
@@ -103,7 +104,7 @@ public final class NewTopics {
                 .<Order>map(name ->
                         new Order.Refused(
                                 Errors.INVALID_CONFIG,
-                                "The topic setting %s needs a value.".formatted(name)))
+                                "The topic config %s must not be null.".formatted(name)))
                 .orElseGet(() -> placeable(wish, replicas, configs));
     }
 
@@ -154,7 +155,7 @@ public final class NewTopics {
         record Refused(Errors error, String message) implements Assignment {}
     }
 
-    /// The replicas as the client laid them out, by partition; empty when it did not.
+    /// Returns the manual replica assignment, indexed by partition; empty if the request has none.
     private static Assignment assignment(CreatableTopic wish) {
         var given = wish.assignments();
         if (given.isEmpty()) {
@@ -163,8 +164,7 @@ public final class NewTopics {
         if (wish.numPartitions() != BY_DEFAULT || wish.replicationFactor() != BY_DEFAULT) {
             return new Assignment.Refused(
                     Errors.INVALID_REQUEST,
-                    "With an assignment, the number of partitions and the replication factor"
-                            + " must both be -1.");
+                    "With a manual replica assignment, the number of partitions and the replication factor must both be -1.");
         }
         var replicas = new ArrayList<List<Integer>>();
         for (int i = 0; i < given.size(); i++) {
@@ -172,9 +172,9 @@ public final class NewTopics {
             if (forPartition.size() != 1) {
                 return new Assignment.Refused(
                         Errors.INVALID_REPLICA_ASSIGNMENT,
-                        "An assignment of %s partitions must name each from 0 to %s once; it"
+                        "An assignment of %s partitions must contain each partition from 0 to %s once; it"
                                         .formatted(given.size(), given.size() - 1)
-                                + " names %s %s times.".formatted(i, forPartition.size()));
+                                + " contains partition %s %s times.".formatted(i, forPartition.size()));
             }
             replicas.add(List.copyOf(forPartition.getFirst().brokerIds()));
         }

@@ -3,21 +3,21 @@ package io.moldau.broker.api;
 import io.moldau.metadata.NodeImage;
 import java.util.Optional;
 
-/// Where a client reaches a node.
+/// Resolves the address at which a client can reach a node.
 @FunctionalInterface
 public interface NodeAddresses {
-    /// @param host name or address, without brackets
+    /// @param host a host name or an IP address, without brackets
     record Address(String host, int port) {}
 
-    /// The address of `node` on the listener that the client came in on; empty if the node has no
-    /// such listener.
+    /// Returns the address of `node` on the listener that the client connected to; empty if the
+    /// node has no such listener.
     Optional<Address> of(NodeImage node, RequestContext context);
 
-    /// What a node advertises. A listener that advertises nothing is told as the client dialled it,
-    /// which only the node itself can do: it is right wherever the client stands. Of another node's
-    /// it is the host that the nodes know each other by.
+    /// Resolves the advertised listeners. If a listener advertises no host, this node returns the
+    /// address that the client connected to, which is reachable from the client's network. For
+    /// another node it returns the host of that node's inter-node address.
     ///
-    /// @param self the node that answers
+    /// @param self the id of the node that sends the response
     static NodeAddresses advertisedTo(int self) {
         return (node, context) -> {
             var endpoint = node.endpoint(context.listener());

@@ -17,15 +17,16 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `OffsetCommit`, API key 8, versions 2–10.
 ///
-/// A commit becomes durable as one command of the metadata quorum; the answer waits for it. The
-/// answer is laid out while the request is read, and only touched again where something failed.
+/// A commit is one command of the metadata quorum, and the response is sent when it is durable. The
+/// response is built while the request is parsed, and modified afterwards only on errors.
 ///
-/// - v2–4: the client may say how long the offsets are kept
-/// - v6: the leader epoch of what was consumed (KIP-320)
+/// - v2–4: the client may set the retention time of the offsets
+/// - v6: the leader epoch of the last consumed record (KIP-320)
 /// - v7: static members (KIP-345)
 /// - v8: flexible versions
-/// - v9: member epochs; GROUP_ID_NOT_FOUND where it was ILLEGAL_GENERATION (KIP-848)
-/// - v10: topic ids in the place of names (KIP-848)
+/// - v9: member epochs; GROUP_ID_NOT_FOUND replaces ILLEGAL_GENERATION for an unknown group
+///   (KIP-848)
+/// - v10: topic ids replace names (KIP-848)
 public final class OffsetCommitHandler
         implements RequestHandler<OffsetCommitRequestData, OffsetCommitResponseData> {
     private static final short MEMBER_EPOCH_VERSION = 9;
@@ -53,7 +54,7 @@ public final class OffsetCommitHandler
         return ApiKeys.OFFSET_COMMIT;
     }
 
-    /// Commits that a client sends one behind the other share an entry of the quorum's log.
+    /// Pipelining lets consecutive commits of a client share one entry of the metadata log.
     @Override
     public boolean pipelines() {
         return true;

@@ -16,8 +16,8 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The offsets that one request commits, and its answer, which is laid out while they are read and
-/// only touched again where something failed.
+/// The validated offsets of one commit request, and its response. The response is built while the
+/// request is parsed, and modified afterwards only on errors.
 final class OffsetCommits {
     private final boolean byId;
     private final int metadataMaxChars;
@@ -30,7 +30,7 @@ final class OffsetCommits {
         this.valid = new ArrayList<>(topics);
     }
 
-    /// @param byId whether topics are named by their ids
+    /// @param byId whether the request identifies topics by id
     /// @param metadataMaxChars `offset.metadata.max.bytes`, which Kafka counts in characters
     static OffsetCommits read(
             List<OffsetCommitRequestTopic> topics,
@@ -44,7 +44,7 @@ final class OffsetCommits {
         return commits;
     }
 
-    /// Whether nothing of it can be committed.
+    /// Returns true if the request has no valid offset.
     boolean isEmpty() {
         return valid.isEmpty();
     }
@@ -116,7 +116,7 @@ final class OffsetCommits {
         return response;
     }
 
-    /// Topics that were deleted between the request and its turn in the log.
+    /// Fails the topics that were deleted before the command was applied.
     private void failGone(List<Uuid> gone) {
         for (var commit : valid) {
             if (gone.contains(commit.topicId())) {

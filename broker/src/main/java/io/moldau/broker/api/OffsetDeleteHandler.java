@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `OffsetDelete`, API key 47, version 0 (KIP-496).
 ///
-/// An operator forgets offsets of topics that the group does not read any more.
+/// Deletes the committed offsets of topics that the group is no longer subscribed to.
 public final class OffsetDeleteHandler
         implements RequestHandler<OffsetDeleteRequestData, OffsetDeleteResponseData> {
     private final GroupCoordinator groups;

@@ -26,19 +26,19 @@ import org.jspecify.annotations.Nullable;
 
 /// `OffsetFetch`, API key 9, versions 1–10.
 ///
-/// Answered by the group's coordinator from its memory, once that is known to be the newest: a node
-/// that was paused while another took over must not tell offsets from before, or consumers would go
-/// back.
+/// The group coordinator responds from memory, after a read barrier confirms that its state is
+/// current. Otherwise a node that was paused while another took over could return stale offsets,
+/// and consumers would rewind.
 ///
-/// - v2: no topics means all of them
-/// - v5: the leader epoch of what was consumed (KIP-320)
+/// - v2: a null topic list means all topics
+/// - v5: the leader epoch of the last consumed record (KIP-320)
 /// - v6: flexible versions
-/// - v7: offsets that an open transaction is to commit are told as unstable, and asked for again
-///   (KIP-447)
-/// - v8: many groups at once (KIP-709)
-/// - v9: member id and epoch of the consumer protocol (KIP-848), which are looked at before;
+/// - v7: UNSTABLE_OFFSET_COMMIT for offsets that are pending in an open transaction; the client
+///   retries (KIP-447)
+/// - v8: batches of groups (KIP-709)
+/// - v9: the member id and epoch of the consumer protocol (KIP-848), which are validated first;
 ///   classic groups ignore them
-/// - v10: topic ids in the place of names (KIP-848)
+/// - v10: topic ids replace names (KIP-848)
 public final class OffsetFetchHandler
         implements RequestHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
     private static final short GROUPS_VERSION = 8;
@@ -75,7 +75,7 @@ public final class OffsetFetchHandler
                                                 withErrors(response, ofMembers, errors)));
     }
 
-    /// A member that has been put out must not go on from offsets that others have committed since.
+    /// A fenced member must not resume from offsets that other members have committed since.
     private CompletableFuture<Errors> admit(OffsetFetchRequestGroup group) {
         return groups.admitFetch(group.groupId(), group.memberId(), group.memberEpoch())
                 .exceptionally(failure -> Failure.of(key(), failure).error());
@@ -103,8 +103,8 @@ public final class OffsetFetchHandler
         if (newest.isDone() && !newest.isCompletedExceptionally()) {
             return CompletableFuture.completedFuture(answer(context, request));
         }
-        // Not on the thread that applies metadata, which others wait for. Whoever cannot know asks
-        // the client to look for the coordinator again.
+        // Respond on the event loop, not on the thread that applies metadata. If the barrier fails,
+        // NOT_COORDINATOR makes the client rediscover the coordinator.
         return newest.handleAsync(
                 (_, unknown) ->
                         unknown == null
@@ -275,7 +275,7 @@ public final class OffsetFetchHandler
         return response;
     }
 
-    /// v1 has no error for the whole answer, so each partition carries it.
+    /// v1 has no top-level error code, so the error is also set on each partition.
     private static OffsetFetchResponseData refusedInOldForm(
             OffsetFetchRequestData request, Errors error) {
         var group = inNewForm(request);

@@ -17,10 +17,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `OffsetForLeaderEpoch`, API key 23, versions 2–4.
 ///
-/// Tells where an epoch ended, so that a consumer finds out that what it read was truncated
+/// Returns the end offset of a leader epoch, with which a consumer detects log truncation
 /// (KIP-320).
 ///
-/// - v3: replica id, so that consumers and replicas are told apart
+/// - v3: the replica id, which distinguishes consumers from followers
 /// - v4: flexible versions
 public final class OffsetForLeaderEpochHandler
         implements RequestHandler<

@@ -4,13 +4,12 @@ import io.moldau.broker.partition.FetchItem;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Makes sure of it before a reader is told that its offset is out of range, for then it begins
-/// anew.
+/// Confirms leadership before a fetch returns OFFSET_OUT_OF_RANGE, because that error makes the
+/// consumer reset its position.
 ///
-/// A leader that was succeeded and has not heard of it lacks what was written since. Readers that
-/// know of leader epochs are turned away there (KIP-320). Others may well come back to it, since
-/// its own metadata sends them; so it asks the quorum first. Kafka's leaders judge by their own
-/// log.
+/// A former leader that has not yet learned of its replacement lacks the newest records. It rejects
+/// consumers that send a leader epoch (KIP-320). Its stale metadata can direct other consumers back
+/// to it, so it checks with the quorum first. A Kafka leader relies on its own log only.
 final class OutOfRange {
     private static final long WAIT_MS_MAX = 1_000;
 
@@ -20,10 +19,11 @@ final class OutOfRange {
         this.metadata = metadata;
     }
 
-    /// Completes with the same items. Where the quorum does not answer in time, their readers are
-    /// to look for the leader again.
+    /// Completes with the same items. If the quorum does not respond in time, the out-of-range
+    /// items fail with NOT_LEADER_OR_FOLLOWER, so that the consumer looks up the leader again.
     ///
-    /// @param connection whose thread the answer goes on with, not the one that applies metadata
+    /// @param connection the response continues on its event loop, not on the thread that applies
+    ///     metadata
     CompletableFuture<List<FetchItem>> confirmed(List<FetchItem> found, Connection connection) {
         if (!isAnyInDoubt(found)) {
             return CompletableFuture.completedFuture(found);

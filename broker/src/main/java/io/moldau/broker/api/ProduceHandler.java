@@ -32,27 +32,29 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/// `Produce`, API key 0, versions 3–13; 0–2 are advertised and refused, because librdkafka takes a
-/// higher minimum for a broker without compression (KAFKA-18659).
+/// `Produce`, API key 0, versions 3–13. Versions 0–2 are advertised but rejected, because
+/// librdkafka assumes that a broker with a higher minimum does not support compression
+/// (KAFKA-18659).
 ///
 /// - v3: record batches of format v2; exactly one for each partition
-/// - v5: the log start offset is returned
-/// - v7: records compressed by zstd (KIP-110)
-/// - v8: which records of a batch were refused, and why (KIP-467)
-/// - v10: the leader's address along with NOT_LEADER_OR_FOLLOWER (KIP-951)
+/// - v5: the response includes the log start offset
+/// - v7: zstd compression (KIP-110)
+/// - v8: per-record errors for a rejected batch (KIP-467)
+/// - v10: the leader's address with NOT_LEADER_OR_FOLLOWER (KIP-951)
 /// - v11: TRANSACTION_ABORTABLE (KIP-890); [VersionedErrors] replaces it in earlier versions
-/// - v12: writing to a partition makes it part of the producer's transaction (KIP-890)
+/// - v12: writing to a partition adds it to the producer's transaction (KIP-890)
 /// - v13: topics by id (KIP-516)
 ///
-/// With `acks=0` there is no answer; an error closes the connection, so that the producer looks
-/// again.
+/// With `acks=0` there is no response. An error closes the connection, which makes the producer
+/// refresh its metadata.
 public final class ProduceHandler
         implements RequestHandler<ProduceRequestData, ProduceResponseData> {
     private static final short ALL = -1;
     private static final short FIRST_WITH_ZSTD = 7;
     private static final short JOINS_VERSION = 12;
 
-    /// A producer whose earlier records were deleted sees by it that this is no gap.
+    /// The errors that are returned with the log start offset. The producer uses it to distinguish
+    /// deleted records from a sequence gap.
     private static final Set<Errors> TELL_WHERE_THE_LOG_BEGINS =
             EnumSet.of(
                     Errors.INVALID_PRODUCER_EPOCH,
@@ -82,7 +84,8 @@ public final class ProduceHandler
         return true;
     }
 
-    /// Requests reach each shard in their order, so the next one need not wait for the disk.
+    /// Requests reach each shard in order, so a request need not wait for the disk write of the
+    /// previous one.
     @Override
     public boolean pipelines() {
         return true;
@@ -139,7 +142,7 @@ public final class ProduceHandler
         return finish(context, request, errorResponse(request, error, null));
     }
 
-    /// Whose transaction the records belong to; null where they belong to none.
+    /// Returns the producer of the first transactional batch, or null if there is none.
     private static @Nullable ProducerEpoch producerOf(List<AppendJob.Item> items) {
         for (var item : items) {
             if (item.isTransactional()) {
@@ -175,8 +178,8 @@ public final class ProduceHandler
         }
     }
 
-    /// Of a partition that is named twice the last records count, as in Kafka: there is one answer
-    /// for each partition.
+    /// If a partition appears more than once, keeps only its last records, as Kafka does. The
+    /// response has one entry per partition.
     private static void leaveOutReplaced(ProduceRequestData request) {
         if (request.topicData().size() == 1
                 && request.topicData().iterator().next().partitionData().size() == 1) {
@@ -200,8 +203,8 @@ public final class ProduceHandler
         }
     }
 
-    /// Whether this node leads, or is about to, is for each partition's shard to say. The broker's
-    /// own topics are not written to by clients.
+    /// Rejects client writes to internal topics. Leadership is not checked here: the partition's
+    /// shard determines whether this node is, or is about to become, the leader.
     private static Lookup allowed(RequestContext context, Lookup lookup) {
         return lookup instanceof Lookup.Found(var partition)
                         && TopicNames.isClosedTo(context.clientId(), partition.name().topic())
@@ -230,7 +233,7 @@ public final class ProduceHandler
                 : partitions.keeping(new TopicPartition(topic.name(), index), -1);
     }
 
-    /// Clients of before v7 cannot read zstd, so nobody writes it in their versions (KIP-110).
+    /// Clients older than v7 cannot read zstd, so it is rejected in those versions (KIP-110).
     private static boolean isKnownCodec(RequestContext context, ByteBuffer records) {
         return context.apiVersion() >= FIRST_WITH_ZSTD
                 || records.remaining() < BatchLayout.HEADER_BYTES
@@ -329,7 +332,7 @@ public final class ProduceHandler
         return answer.setErrorCode(refused.error().code()).setErrorMessage(refused.message());
     }
 
-    /// No answer for `acks=0`, but an end of the connection where something went wrong.
+    /// Returns null for `acks=0`, and in that case closes the connection if any partition failed.
     private static @Nullable ProduceResponseData finish(
             RequestContext context, ProduceRequestData request, ProduceResponseData response) {
         if (request.acks() != 0) {

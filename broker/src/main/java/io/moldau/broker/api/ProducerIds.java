@@ -9,10 +9,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 
-/// Hands out producer ids, each once in the life of the cluster. Any thread.
+/// Allocates producer ids that are unique over the lifetime of the cluster. Thread-safe.
 ///
-/// They come from the quorum in blocks: what is left of a block when the node stops is never used,
-/// so that no id needs a commit of its own.
+/// Ids are reserved from the quorum in blocks, so that an id needs no commit of its own. The unused
+/// rest of a block is discarded when the node stops.
 public final class ProducerIds {
     private final int self;
     private final MetadataAccess metadata;
@@ -26,8 +26,8 @@ public final class ProducerIds {
         this.metadata = metadata;
     }
 
-    /// The next id: at once, or when the quorum has granted another block. Fails with a retriable
-    /// error when it did not.
+    /// Returns the next id, immediately or when the quorum has allocated another block. Fails with
+    /// a retriable error if the allocation fails.
     public CompletableFuture<Long> next() {
         var answer = new CompletableFuture<Long>();
         synchronized (this) {
@@ -61,7 +61,7 @@ public final class ProducerIds {
             case Outcome.Refused(_, var message) ->
                     fail(new CoordinatorLoadInProgressException(message));
             case Outcome.Accepted other ->
-                    fail(new IllegalStateException("allocating producer ids came to " + other));
+                    fail(new IllegalStateException("unexpected outcome of a producer id allocation: " + other));
         }
     }
 
@@ -79,7 +79,7 @@ public final class ProducerIds {
             more = !waiting.isEmpty();
             asking = more;
         }
-        // Outside the lock: who waits may do as it pleases with its answer.
+        // Complete outside the lock, because the callers' continuations can run arbitrary code.
         grants.forEach(grant -> grant.waiter().complete(grant.id()));
         if (more) {
             ask();

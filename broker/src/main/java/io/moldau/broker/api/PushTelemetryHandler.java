@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.PushTelemetryResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// `PushTelemetry`, API key 72, version 0: a client's own metrics (KIP-714).
+/// `PushTelemetry`, API key 72, version 0: receives client metrics (KIP-714).
 public final class PushTelemetryHandler
         implements RequestHandler<PushTelemetryRequestData, PushTelemetryResponseData> {
     private final ClientTelemetry telemetry;

@@ -8,30 +8,30 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
-/// Whom a quota is for, in the protocol's words: a type and a name each.
+/// Builds a [QuotaEntity] from the protocol's pairs of entity type and name.
 final class QuotaEntities {
     private final Map<String, Name> names = new HashMap<>();
 
-    /// @param name null for whoever has no quota by name
-    /// @throws InvalidRequestException there is nobody of this kind
+    /// @param name null for the default entity
+    /// @throws InvalidRequestException if the type is unknown or repeated, or the name is empty
     void add(String type, @Nullable String name) {
         if (!ClientQuotaEntity.isValidEntityType(type)) {
             throw new InvalidRequestException(
-                    "There are no quotas for '%s', but for user, client-id and ip."
+                    "Unsupported quota entity type '%s'; the supported types are user, client-id and ip."
                             .formatted(type));
         }
         if (name != null && name.isEmpty()) {
-            throw new InvalidRequestException("The name of the %s is empty.".formatted(type));
+            throw new InvalidRequestException("The %s name must not be empty.".formatted(type));
         }
         if (names.put(type, name == null ? Name.DEFAULT : new Name(name)) != null) {
-            throw new InvalidRequestException("The %s is named twice.".formatted(type));
+            throw new InvalidRequestException("The quota entity contains the type %s more than once.".formatted(type));
         }
     }
 
-    /// @throws InvalidRequestException nobody was named
+    /// @throws InvalidRequestException if no type was added
     QuotaEntity entity() {
         if (names.isEmpty()) {
-            throw new InvalidRequestException("The quota names nobody.");
+            throw new InvalidRequestException("The quota entity is empty.");
         }
         return new QuotaEntity(
                 names.get(ClientQuotaEntity.USER),
@@ -39,7 +39,7 @@ final class QuotaEntities {
                 names.get(ClientQuotaEntity.IP));
     }
 
-    /// The name of one type; null if the entity has none.
+    /// Returns the entity's name for the type, or null if it has none.
     static @Nullable Name name(QuotaEntity entity, String type) {
         return switch (type) {
             case ClientQuotaEntity.USER -> entity.user();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The cluster as one client sees it: the nodes that are alive, under the addresses of the listener
-/// that the client came in on.
+/// The live nodes that one client can reach, with their addresses on the listener that the client
+/// connected to.
 final class ReachableNodes {
     private final ClusterImage image;
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
@@ -27,12 +27,13 @@ final class ReachableNodes {
         }
     }
 
-    /// By node id.
+    /// Returns the nodes sorted by id.
     Iterable<Node> inOrder() {
         return nodes.values();
     }
 
-    /// The quorum's leader, if a client could go there; any node serves what it would.
+    /// Returns the quorum leader if the client can reach it, otherwise another node. Every node
+    /// handles the requests that clients send to the controller.
     int controllerId() {
         return nodes.containsKey(image.controllerId())
                 ? image.controllerId()
@@ -44,14 +45,14 @@ final class ReachableNodes {
         return node != null && !node.fenced();
     }
 
-    /// The partition's leader, or -1 when the client cannot reach it.
+    /// Returns the partition's leader, or -1 if the client cannot reach it.
     int leaderOf(PartitionImage partition) {
         return nodes.containsKey(partition.leader())
                 ? partition.leader()
                 : PartitionImage.NO_LEADER;
     }
 
-    /// What is wrong with the partition's leader for this client.
+    /// Returns the partition's error code, which is `NONE` if the client can reach the leader.
     Errors leaderError(PartitionImage partition) {
         if (nodes.containsKey(partition.leader())) {
             return Errors.NONE;

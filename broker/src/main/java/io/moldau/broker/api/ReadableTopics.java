@@ -7,12 +7,12 @@ import java.util.function.Supplier;
 /// Decides which topics a client may fetch from.
 @FunctionalInterface
 public interface ReadableTopics {
-    /// Without an authorizer.
+    /// Allows every topic; used when no authorizer is configured.
     ReadableTopics ALL = (_, _) -> true;
 
     boolean contains(RequestContext client, String topic);
 
-    /// Obtains the decisions that take time, once for each fetch.
+    /// Resolves the authorization decisions that may block, once for each fetch.
     ///
     /// @param topics the names of the topics to fetch from
     /// @return the instance whose [#contains] applies to this fetch

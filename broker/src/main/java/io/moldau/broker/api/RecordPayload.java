@@ -9,32 +9,33 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
-/// Records of an answer that stay in their file until the socket takes them.
+/// The records of a response, which stay in their segment file until they are written to the
+/// socket.
 ///
-/// Whoever holds the answer owns them: a handler until it completes its future, then the
-/// connection, which releases each exactly once, sent or not.
+/// The holder of the response owns them: the handler until it completes its future, then the
+/// connection. The connection releases each payload exactly once, whether it was sent or not.
 public interface RecordPayload extends BaseRecords {
     FileChannel channel();
 
-    /// Where the records begin in [#channel()].
+    /// The position of the records in [#channel()].
     long position();
 
-    /// Copies the records from their beginning on, until `into` is full.
+    /// Copies the records from their start until `into` is full.
     void readFully(ByteBuffer into);
 
     void release();
 
     @Override
     default RecordsSend<RecordPayload> toSend() {
-        throw new UnsupportedOperationException("the endpoint sends records its own way");
+        throw new UnsupportedOperationException("record payloads are written by the network layer, not through RecordsSend");
     }
 
-    /// Takes over the caller's reference to `slice`.
+    /// Takes ownership of the caller's reference to `slice`.
     static RecordPayload of(FileSlice slice) {
         return new SliceRecords(slice);
     }
 
-    /// Releases what an answer holds that will not be sent.
+    /// Releases the payloads of a response that will not be sent.
     static void releaseAll(ApiMessage answer) {
         switch (answer) {
             case FetchResponseData fetch ->
@@ -46,7 +47,7 @@ public interface RecordPayload extends BaseRecords {
                             .forEach(
                                     topic -> topic.partitions().forEach(p -> release(p.records())));
             default -> {
-                // No other answer carries records.
+                // No other response contains records.
             }
         }
     }

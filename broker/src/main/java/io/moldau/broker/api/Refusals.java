@@ -3,8 +3,8 @@ package io.moldau.broker.api;
 import io.moldau.broker.security.SaslLogin;
 import java.util.concurrent.CompletableFuture;
 
-/// How a client is told that it is not let in: after a while, so that guessing is slow, and for the
-/// last time.
+/// Sends the response to a failed authentication after a delay, which slows down password guessing,
+/// and then closes the connection.
 final class Refusals {
     private Refusals() {}
 

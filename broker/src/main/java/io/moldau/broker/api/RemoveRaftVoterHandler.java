@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `RemoveRaftVoter`, API key 81, version 0.
 ///
-/// A voter only follows the metadata from now on (KIP-853); as a broker it stays what it is.
+/// Demotes a voter to an observer (KIP-853). The node remains a broker.
 public final class RemoveRaftVoterHandler
         implements RequestHandler<RemoveRaftVoterRequestData, RemoveRaftVoterResponseData> {
     private final MetadataAccess metadata;

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v2: flexible versions
 ///
-/// For the token's owner and renewers. One that has expired stays so.
+/// Allowed for the token's owner and renewers. An expired token cannot be renewed.
 public final class RenewDelegationTokenHandler
         implements RequestHandler<
                 RenewDelegationTokenRequestData, RenewDelegationTokenResponseData> {

@@ -6,9 +6,9 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What became of one item of a request.
+/// The result for one item of a request, like Kafka's `ApiError`.
 ///
-/// @param message null when all is well
+/// @param message null on success
 record Reply(Errors error, @Nullable String message) {
     static final Reply OK = new Reply(Errors.NONE, null);
 

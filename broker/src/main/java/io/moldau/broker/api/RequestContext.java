@@ -6,9 +6,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/// Who asks, over which connection and at which version.
+/// The header of a request and the connection on which it arrived.
 ///
-/// @param clientId as the client calls itself; empty when it gave none
+/// @param clientId the client id in the header; empty if the client sent none
 public record RequestContext(
         ApiKeys apiKey,
         short apiVersion,
@@ -16,13 +16,14 @@ public record RequestContext(
         String clientId,
         Connection connection) {
 
-    /// The client's address in Kafka's notation, such as `/127.0.0.1`: group tools show it.
+    /// Returns the client's address in Kafka's notation, such as `/127.0.0.1`, which group tools
+    /// display.
     public String clientHost() {
         InetAddress address = connection.clientAddress().getAddress();
         return "/" + address.getHostAddress();
     }
 
-    /// Who asks, as one that sends its own metrics.
+    /// Returns the client's identity for telemetry (KIP-714).
     Sender sender(Uuid instance) {
         return new Sender(
                 instance,
@@ -32,7 +33,7 @@ public record RequestContext(
                 connection.clientAddress());
     }
 
-    /// Who asks, see [Connection#principal()].
+    /// See [Connection#principal()].
     public KafkaPrincipal principal() {
         return connection.principal();
     }

@@ -5,10 +5,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Answers one API key, at every version between [#minVersion()] and [#maxVersion()].
+/// Handles one API key, at every version from [#minVersion()] to [#maxVersion()].
 ///
-/// Called on the connection's event loop, so it must not block. The answer may be completed by any
-/// thread; the connection puts answers back into request order.
+/// Called on the connection's event loop, so it must not block. Any thread may complete the
+/// response; the connection writes responses in request order.
 ///
 /// @param <Q> the schema's request class
 /// @param <S> the schema's response class
@@ -25,28 +25,29 @@ public interface RequestHandler<Q extends ApiMessage, S extends ApiMessage> {
         return key().latestVersion(false);
     }
 
-    /// False while nobody has a use for this key: ApiVersions leaves it out then. Who knows of it
-    /// from before is answered all the same.
+    /// Returns false while ApiVersions should omit this API key. Requests from clients that saw it
+    /// advertised earlier are still handled.
     default boolean isAdvertised() {
         return true;
     }
 
-    /// @return the answer; a `null` value means that the protocol wants none (Produce with
-    ///   `acks=0`). A future that fails is answered with [#errorResponse] and the error that the
-    ///   exception stands for.
+    /// @return the response, or a `null` value if the protocol has none (Produce with `acks=0`). If
+    ///     the future fails, the client receives [#errorResponse] with the error code of the
+    ///     exception.
     CompletableFuture<S> handle(RequestContext context, Q request);
 
-    /// The schema's way to say that the whole request was refused.
+    /// Builds the response that rejects the whole request.
     S errorResponse(Q request, Errors error, String message);
 
-    /// True if the request's records are slices of the frame it came in, which must then live until
-    /// the answer.
+    /// Returns true if the request refers to slices of its frame, which must then be retained until
+    /// the response is complete.
     default boolean keepsRequestBuffer() {
         return false;
     }
 
-    /// True if a request of this key may start while earlier ones of the same key and connection
-    /// are still unanswered. Any other request waits for them, as every request does in Kafka.
+    /// Returns true if a request may start while earlier requests with the same API key are in
+    /// flight on the connection. Other requests wait for the earlier ones, as all requests do in
+    /// Kafka.
     default boolean pipelines() {
         return false;
     }

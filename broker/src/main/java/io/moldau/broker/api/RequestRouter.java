@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Finds the handler of an API key. What is registered here is what ApiVersions advertises.
+/// Maps API keys to handlers. ApiVersions advertises the registered keys.
 public final class RequestRouter {
     private final Map<ApiKeys, RequestHandler<?, ?>> handlers = new EnumMap<>(ApiKeys.class);
 
@@ -16,11 +16,11 @@ public final class RequestRouter {
 
     private void register(RequestHandler<?, ?> handler) {
         if (handlers.put(handler.key(), handler) != null) {
-            throw new IllegalArgumentException("two handlers for " + handler.key());
+            throw new IllegalArgumentException("duplicate handler for " + handler.key());
         }
     }
 
-    /// The handler of API key `id`; empty when nothing here serves it.
+    /// Returns the handler for API key `id`; empty if the API is not supported.
     public Optional<RequestHandler<?, ?>> handler(short id) {
         return ApiKeys.hasId(id)
                 ? Optional.ofNullable(handlers.get(ApiKeys.forId(id)))

@@ -6,11 +6,11 @@ import java.security.GeneralSecurityException;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
-/// Makes of passwords what the cluster keeps (RFC 5802, §3).
+/// Derives the stored SCRAM credentials from passwords (RFC 5802, §3).
 public final class SaltedPasswords {
     private SaltedPasswords() {}
 
-    /// A credential with a salt of its own.
+    /// Derives a credential with a new random salt.
     public static SaltedCredential credential(
             ScramMechanism mechanism, int iterations, byte[] password) {
         var formatter = formatter(mechanism);
@@ -43,7 +43,7 @@ public final class SaltedPasswords {
                     org.apache.kafka.common.security.scram.internals.ScramMechanism
                             .forMechanismName(mechanism.mechanismName()));
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException(missing); // Every Java has both hashes.
+            throw new IllegalStateException(missing); // Every JDK has both hash functions.
         }
     }
 }

@@ -16,19 +16,20 @@ import org.slf4j.event.Level;
 /// - v1: session lifetime (KIP-368)
 /// - v2: flexible versions
 ///
-/// A token that came alone ([#BARE_TOKEN]) is answered by one that goes alone; its sender has no
-/// word for an error, and only sees the connection end. Where the mechanism has nothing more to say
-/// it hears nothing, which kafka-python relies on with Kerberos. On a listener without SASL the
-/// answer is ILLEGAL_SASL_STATE: whoever comes there is let in as he is.
+/// The response to a raw token ([#BARE_TOKEN]) is a raw token. That format cannot carry an error,
+/// so on failure the client only sees the connection close. If the mechanism has no further token,
+/// nothing is sent, which kafka-python relies on with Kerberos. A listener without SASL responds
+/// with ILLEGAL_SASL_STATE.
 public final class SaslAuthenticateHandler
         implements RequestHandler<SaslAuthenticateRequestData, SaslAuthenticateResponseData> {
-    /// The version of a token without a request around it.
+    /// The pseudo-version of a raw SASL token, which has no request header (after SaslHandshake
+    /// v0).
     public static final short BARE_TOKEN = -1;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SaslAuthenticateHandler.class);
     private static final RareLog REFUSALS = new RareLog(LOGGER, Level.WARN);
     private static final String NOT_ASKED_FOR =
-            "This listener does not authenticate: set security.protocol to PLAINTEXT.";
+            "This listener does not use SASL: set security.protocol to PLAINTEXT.";
 
     @Override
     public ApiKeys key() {
@@ -78,7 +79,7 @@ public final class SaslAuthenticateHandler
                 .addKeyValue("client", client)
                 .addKeyValue("listener", context.listener())
                 .addKeyValue("reason", reason)
-                .log("client not let in");
+                .log("authentication failed");
     }
 
     @Override

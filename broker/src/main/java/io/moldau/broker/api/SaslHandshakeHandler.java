@@ -9,12 +9,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `SaslHandshake`, API key 17, versions 0–1.
 ///
-/// - v0: the tokens that follow come as frames of their own, without a request around them
-/// - v1: they come in SaslAuthenticate
+/// - v0: the SASL tokens follow as raw frames, without request headers
+/// - v1: the tokens follow in SaslAuthenticate requests
 ///
-/// On a listener without SASL there is no handshake to be had: ILLEGAL_SASL_STATE and no
-/// mechanisms, as Kafka answers, so that a misconfigured client says what is wrong instead of
-/// reconnecting for ever.
+/// Like Kafka, a listener without SASL responds with ILLEGAL_SASL_STATE and no mechanisms, so that
+/// a misconfigured client reports the problem instead of reconnecting forever.
 public final class SaslHandshakeHandler
         implements RequestHandler<SaslHandshakeRequestData, SaslHandshakeResponseData> {
     @Override

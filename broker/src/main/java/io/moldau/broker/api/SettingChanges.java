@@ -25,13 +25,13 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Checks changes of settings and has them made: what AlterConfigs and IncrementalAlterConfigs
-/// share.
+/// Validates and applies config changes for AlterConfigs and IncrementalAlterConfigs.
 public final class SettingChanges {
     private static final Reply NAMED_TWICE =
-            new Reply(Errors.INVALID_REQUEST, "The request names this resource twice.");
+            new Reply(Errors.INVALID_REQUEST, "The request contains this resource more than once.");
 
-    /// Marks the start-up reports that a node keeps among its settings. Clients never see them.
+    /// The prefix of the start-up reports that a node stores among its configs. Clients never see
+    /// them.
     private static final String REPORT_PREFIX = "started-with:";
 
     private final MetadataAccess metadata;
@@ -42,8 +42,9 @@ public final class SettingChanges {
     private final Function<BrokerConfig, Optional<String>> trial;
     private final Policies policies;
 
-    /// @param settings the broker's settings in force
-    /// @param trial why this node could not go by other ones; reads files
+    /// @param settings the current broker configuration
+    /// @param trial returns the reason why this node could not use a proposed configuration; reads
+    ///     files
     public SettingChanges(
             int self,
             MetadataAccess metadata,
@@ -60,10 +61,10 @@ public final class SettingChanges {
         loggers = new LoggerChanges(levels);
     }
 
-    /// Changes the resources of a request, each on its own. One that it names twice stays as it is:
-    /// nobody can say which change was meant.
+    /// Alters each resource of a request independently. A duplicate resource is rejected, because
+    /// the intended change is ambiguous.
     ///
-    /// @param target the resource that one part of the request is about
+    /// @param target returns the config resource of one item of the request
     static <R, A> CompletableFuture<List<A>> each(
             Collection<R> resources,
             Function<R, ConfigResource> target,
@@ -88,7 +89,7 @@ public final class SettingChanges {
         return new ConfigResource(ConfigResource.Type.forId(type), name);
     }
 
-    /// Changes single settings.
+    /// Alters individual config entries.
     CompletableFuture<Reply> change(
             ConfigResource resource, List<Step> steps, boolean validateOnly) {
         var refusal = targets.changeRefusal(resource);
@@ -116,7 +117,7 @@ public final class SettingChanges {
         };
     }
 
-    /// Replaces all of a resource's settings.
+    /// Replaces the whole configuration of a resource.
     CompletableFuture<Reply> replace(
             ConfigResource resource, List<Step> assignments, boolean validateOnly) {
         var refusal = targets.changeRefusal(resource).or(() -> replaceable(resource));
@@ -147,8 +148,7 @@ public final class SettingChanges {
                 ? Optional.of(
                         new Reply(
                                 Errors.INVALID_REQUEST,
-                                "Levels of loggers are changed one by one, with"
-                                        + " IncrementalAlterConfigs."))
+                                "Log levels can be changed only with IncrementalAlterConfigs."))
                 : Optional.empty();
     }
 
@@ -175,12 +175,12 @@ public final class SettingChanges {
             case GROUP -> changes.group(current, steps);
             case CLIENT_METRICS -> ConfigChanges.clientMetrics(current, steps);
             case BROKER_LOGGER, UNKNOWN ->
-                    throw new IllegalStateException(resource + " should have been refused");
+                    throw new IllegalStateException(resource + " should have been rejected");
         };
     }
 
-    /// Lists are changed where the command is decided, so that two clients who each append
-    /// something at the same time both find it there.
+    /// APPEND and SUBTRACT are evaluated when the command is applied, so that concurrent appends by
+    /// two clients both take effect.
     private MetadataCommand.ConfigChange command(
             ConfigResource resource, Step step, Map<String, String> after) {
         var name = step.name();
@@ -196,7 +196,8 @@ public final class SettingChanges {
         };
     }
 
-    /// What a list starts from while it is not set: appending nothing shows it.
+    /// Returns the default value of a list config, obtained by appending an empty value to the
+    /// unset config.
     private @Nullable String fallback(ConfigResource resource, String name) {
         var nothing = List.of(new Step(OpType.APPEND, name, ""));
         return checked(resource, Map.of(), nothing) instanceof ConfigChange.Accepted(var lists)
@@ -204,9 +205,10 @@ public final class SettingChanges {
                 : "";
     }
 
-    /// Whether a node can read its files is only known there.
+    /// Validates a change to this node's own configuration before it is applied. Only the node
+    /// itself can check that it can read the configured files.
     ///
-    /// @param after all that is changed for the resource then
+    /// @param after all dynamic config entries of the resource after the change
     private CompletableFuture<Reply> tried(
             ConfigResource resource,
             Map<String, String> after,

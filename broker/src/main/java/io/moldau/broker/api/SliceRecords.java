@@ -4,7 +4,7 @@ import io.moldau.log.segment.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/// A log's slice as the records of an answer.
+/// A [RecordPayload] backed by a slice of a log segment.
 record SliceRecords(FileSlice slice) implements RecordPayload {
     @Override
     public FileChannel channel() {

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Who passes every rule of access, as a node's settings are described: those whom `super.users`
-/// names, and the admins that the cluster keeps.
+/// Adds the cluster's admin users to the value of `super.users` that DescribeConfigs returns, since
+/// both bypass all ACLs.
 final class SuperUsers {
     private static final String SETTING = "super.users";
 

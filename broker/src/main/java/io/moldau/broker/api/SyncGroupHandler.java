@@ -16,12 +16,12 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `SyncGroup`, API key 14, versions 0–5.
 ///
-/// The leader brings the assignment; everybody waits here until it is durable, and then gets their
-/// own part.
+/// The group leader sends the assignment. Each member's request waits until the assignment is
+/// durable, and then returns that member's part.
 ///
 /// - v3: static members (KIP-345)
 /// - v4: flexible versions
-/// - v5: the member names protocol type and name, which must be the group's (KIP-559)
+/// - v5: the protocol type and name, which must match the group's (KIP-559)
 public final class SyncGroupHandler
         implements RequestHandler<SyncGroupRequestData, SyncGroupResponseData> {
     private static final short PROTOCOL_VERSION = 5;

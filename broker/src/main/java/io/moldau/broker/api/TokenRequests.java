@@ -12,20 +12,21 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/// What the requests about delegation tokens have in common.
+/// The logic that the delegation token handlers share.
 ///
-/// @param settings the broker's settings in force
+/// @param settings the current broker configuration
 public record TokenRequests(
         MetadataAccess metadata,
         DelegationTokens tokens,
         Supplier<BrokerConfig> settings,
         Clock clock) {
-    /// Nobody in particular has no tokens, and no token begets another.
+    /// Returns false for an anonymous client and for a client that authenticated with a delegation
+    /// token.
     public static boolean mayAsk(KafkaPrincipal client) {
         return !client.equals(KafkaPrincipal.ANONYMOUS) && !client.tokenAuthenticated();
     }
 
-    /// Why nothing can be asked; [Errors#NONE] if it can.
+    /// Returns the error for a client that may not send token requests, otherwise [Errors#NONE].
     Errors refusal(KafkaPrincipal client) {
         if (!mayAsk(client)) {
             return Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
@@ -41,35 +42,35 @@ public record TokenRequests(
         return requestedMs > 0 ? Math.min(requestedMs, maxMs) : maxMs;
     }
 
-    /// When something ends that begins now, as late as there are times.
+    /// Returns `nowMs` plus `periodMs`, saturating at `Long.MAX_VALUE`.
     static long after(long nowMs, long periodMs) {
         return periodMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + periodMs;
     }
 
-    /// Has a token hold for so long from now on, as far as it can.
+    /// Sets the token to expire after `periodMs`, but no later than its maximum timestamp.
     ///
-    /// @return until when, or why not
+    /// @return the new expiry time, or the error
     CompletableFuture<Expiry> expireAfter(TokenImage token, long periodMs) {
         long expiryMs = Math.min(token.maxTimestampMs(), after(clock.wallMs(), periodMs));
         return submit(new MetadataCommand.SetTokenExpiry(token.id(), expiryMs))
                 .thenApply(error -> new Expiry(error, expiryMs));
     }
 
-    /// Answered when every node knows it.
+    /// Completes when every live node has applied the command.
     CompletableFuture<Errors> submit(MetadataCommand command) {
         return metadata.submitForAll(command)
                 .thenApply(outcome ->
                         outcome instanceof Outcome.Refused(var error, _) ? error : Errors.NONE);
     }
 
-    /// @param timestampMs until when the token holds, if there is no error
+    /// @param timestampMs the token's expiry time, if there is no error
     record Expiry(Errors error, long timestampMs) {
         static CompletableFuture<Expiry> refused(Errors error) {
             return CompletableFuture.completedFuture(new Expiry(error, 0));
         }
     }
 
-    /// Changes how long the token with this key holds, if the client may ask for that at all.
+    /// Changes the expiry of the token with this HMAC, if the client may send token requests.
     CompletableFuture<Expiry> change(
             KafkaPrincipal client,
             byte[] key,

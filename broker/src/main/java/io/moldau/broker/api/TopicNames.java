@@ -5,14 +5,14 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What may be the name of a topic.
+/// Validates topic names, and identifies reserved and internal topics.
 final class TopicNames {
-    /// The client id of Kafka's tools that repair a broker's own topics.
+    /// The client id with which Kafka's admin tools may write to internal topics.
     private static final String ADMIN_TOOLS = "__admin_client";
 
     private TopicNames() {}
 
-    /// What is wrong with the name, in Kafka's words; empty if a topic could be called so.
+    /// Returns Kafka's error message if the name is invalid, otherwise empty.
     static Optional<String> refusal(String name) {
         try {
             Topic.validate(name);
@@ -22,19 +22,20 @@ final class TopicNames {
         }
     }
 
-    /// Why there is no topic `name`.
+    /// Returns the error code for a topic that does not exist.
     static Errors errorOfUnknown(String name) {
         return refusal(name).isPresent()
                 ? Errors.INVALID_TOPIC_EXCEPTION
                 : Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
-    /// Kafka's own metadata log; here that is the quorum's, and no topic can take its place.
+    /// Returns true for the name of Kafka's metadata log. It denotes the metadata quorum's log, so
+    /// no topic may use it.
     static boolean isReserved(String name) {
         return name.equals(Topic.CLUSTER_METADATA_TOPIC_NAME);
     }
 
-    /// Whether the topic is one of the broker's own, to which only Kafka's admin tools write.
+    /// Returns true if the topic is internal and the client is not one of Kafka's admin tools.
     static boolean isClosedTo(String clientId, String topic) {
         return Topic.isInternal(topic) && !clientId.equals(ADMIN_TOOLS);
     }

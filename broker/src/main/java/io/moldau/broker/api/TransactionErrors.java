@@ -3,11 +3,12 @@ package io.moldau.broker.api;
 import io.moldau.metadata.Outcome;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What transactional producers are told.
+/// Selects the error codes for transactional producers.
 final class TransactionErrors {
     private TransactionErrors() {}
 
-    /// Clients of before `version` know PRODUCER_FENCED by another name (KIP-588).
+    /// Replaces PRODUCER_FENCED with INVALID_PRODUCER_EPOCH in requests older than `version`
+    /// (KIP-588).
     static Errors since(short version, RequestContext context, Errors error) {
         return error == Errors.PRODUCER_FENCED && context.apiVersion() < version
                 ? Errors.INVALID_PRODUCER_EPOCH

@@ -28,14 +28,14 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// `TxnOffsetCommit`, API key 28, versions 0–6: offsets that hold once the transaction is
-/// committed, all at the same moment as its decision.
+/// `TxnOffsetCommit`, API key 28, versions 0–6: adds offsets to a transaction. They take effect
+/// atomically when the transaction commits.
 ///
-/// - v2: the leader epoch of what was consumed (KIP-320)
-/// - v3: flexible versions; the group's member and generation (KIP-447)
+/// - v2: the leader epoch of the last consumed record (KIP-320)
+/// - v3: flexible versions; the member id and generation (KIP-447)
 /// - v4: TRANSACTION_ABORTABLE (KIP-890)
-/// - v5: the group need not be announced by AddOffsetsToTxn (KIP-890)
-/// - v6: topic ids in the place of names (KIP-1319)
+/// - v5: the group is added to the transaction implicitly, without AddOffsetsToTxn (KIP-890)
+/// - v6: topic ids replace names (KIP-1319)
 public final class TxnOffsetCommitHandler
         implements RequestHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
     private static final short ABORTABLE_VERSION = 4;
@@ -119,8 +119,8 @@ public final class TxnOffsetCommitHandler
                 .thenApply(outcome -> inOwnForm(commits.answer(asAbortable(context, outcome))));
     }
 
-    /// In Kafka the group joins the transaction before it checks the member. So the transaction is
-    /// open after a rejected commit too, and a fenced producer gets that error first.
+    /// Kafka adds the group to the transaction before it validates the member. So the transaction
+    /// is open after a rejected commit too, and a fenced producer gets that error first.
     private CompletableFuture<Outcome> joinIfRejected(
             RequestContext context, TxnOffsetCommitRequestData request, Outcome outcome) {
         if (context.apiVersion() < JOINS_VERSION

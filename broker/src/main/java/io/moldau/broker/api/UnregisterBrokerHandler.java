@@ -10,9 +10,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `UnregisterBroker`, API key 64, version 0.
 ///
-/// The cluster forgets a node (KIP-500), here also as a member of the metadata quorum: it may come
-/// back with an empty data directory only. Partitions keep it among their replicas until they are
-/// reassigned.
+/// Removes a node's registration (KIP-500) and, unlike Kafka, its membership in the metadata
+/// quorum. The node can rejoin only with an empty data directory. It stays in the replica lists of
+/// its partitions until they are reassigned.
 public final class UnregisterBrokerHandler
         implements RequestHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
     private final MetadataAccess metadata;
@@ -37,7 +37,7 @@ public final class UnregisterBrokerHandler
                     errorResponse(
                             request,
                             Errors.BROKER_ID_NOT_REGISTERED,
-                            "No node %s is registered.".formatted(nodeId)));
+                            "Node %s is not registered.".formatted(nodeId)));
         }
         return changes.expel(nodeId)
                 .thenCompose(result ->

@@ -17,11 +17,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `UpdateFeatures`, API key 57, versions 0–2.
 ///
-/// Ends an upgrade: the cluster goes over to what its new version can do (KIP-584). There is no way
-/// back from it, so every kind of downgrade is refused, also one that would lead up.
+/// Finalizes an upgrade by raising the cluster's feature level (KIP-584). This is irreversible, so
+/// every downgrade is rejected, including a downgrade request for a higher level.
 ///
-/// - v1: the kind of the change, and "validate only" (KIP-778)
-/// - v2: one result for all (KIP-1022)
+/// - v1: the upgrade type and `validateOnly` (KIP-778)
+/// - v2: a single result for the whole request (KIP-1022)
 public final class UpdateFeaturesHandler
         implements RequestHandler<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
     private final MetadataAccess metadata;
@@ -47,7 +47,7 @@ public final class UpdateFeaturesHandler
         }
         if (request.featureUpdates().isEmpty()) {
             return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INVALID_REQUEST, "No feature is named."));
+                    errorResponse(request, Errors.INVALID_REQUEST, "The request contains no feature updates."));
         }
         var update = request.featureUpdates().find(MOLDAU_VERSION);
         if (update == null) {
@@ -68,7 +68,7 @@ public final class UpdateFeaturesHandler
         if (update.feature().equals(MOLDAU_VERSION)) {
             return isDowngrade(update) && level > reached
                     ? Optional.of(
-                            "The cluster is at feature level %s: only an upgrade leads to %s."
+                            "The cluster is at feature level %s; a downgrade cannot raise it to %s."
                                     .formatted(reached, level))
                     : Optional.empty();
         }
@@ -78,8 +78,8 @@ public final class UpdateFeaturesHandler
         }
         return Optional.of(
                 only == null
-                        ? "There is no feature %s here.".formatted(update.feature())
-                        : "%s is always %s here.".formatted(update.feature(), only));
+                        ? "The feature %s is not supported.".formatted(update.feature())
+                        : "The feature %s is fixed at level %s.".formatted(update.feature(), only));
     }
 
     private static boolean isDowngrade(FeatureUpdateKey update) {

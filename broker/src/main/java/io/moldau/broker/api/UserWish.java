@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.Scra
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What one request wants for one user.
+/// The SCRAM credential changes that one request makes for one user.
 final class UserWish {
     private final String name;
     private final Map<ScramMechanism, SaltedCredential> given = new EnumMap<>(ScramMechanism.class);
@@ -30,7 +30,7 @@ final class UserWish {
         }
     }
 
-    /// Users in the order in which the request names them first.
+    /// Returns one alteration per user, in order of first appearance in the request.
     static Collection<UserWish> of(AlterUserScramCredentialsRequestData request) {
         var wishes = new LinkedHashMap<String, UserWish>();
         for (var deletion : request.deletions()) {
@@ -62,13 +62,13 @@ final class UserWish {
         }
     }
 
-    /// The first thing that is wrong is what the user is told.
+    /// Returns false if the alteration is invalid. Only the first error is kept for the response.
     private boolean isNew(ScramMechanism mechanism) {
         if (refusal == null && mechanism == ScramMechanism.UNKNOWN) {
             refusal =
                     new Outcome.Refused(
                             Errors.UNSUPPORTED_SASL_MECHANISM,
-                            "There are SCRAM-SHA-256 and SCRAM-SHA-512.");
+                            "Unknown SCRAM mechanism; the supported mechanisms are SCRAM-SHA-256 and SCRAM-SHA-512.");
         } else if (refusal == null && (given.containsKey(mechanism) || taken.contains(mechanism))) {
             refusal =
                     new Outcome.Refused(
@@ -83,7 +83,7 @@ final class UserWish {
         return name;
     }
 
-    /// Why the metadata need not be asked; null if it must be.
+    /// Returns the validation error, or null if the command should be submitted.
     Outcome.@Nullable Refused refusal() {
         return refusal;
     }

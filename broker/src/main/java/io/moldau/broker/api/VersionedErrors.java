@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Replaces partition error codes that the version of a request does not define. Clients treat an
-/// unexpected code as fatal, even if it stands for a retriable condition.
+/// unexpected code as fatal, even if the condition is retriable.
 ///
 /// It covers the APIs whose errors come from many places, including [Failure]. The handlers of the
 /// other APIs choose their version-dependent codes themselves.

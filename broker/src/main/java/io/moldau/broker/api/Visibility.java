@@ -3,23 +3,23 @@ package io.moldau.broker.api;
 import io.moldau.metadata.NodeImage;
 import java.util.concurrent.CompletableFuture;
 
-/// Knows how far the other nodes have come.
+/// Tracks how much of the metadata log the other nodes have applied.
 @FunctionalInterface
 public interface Visibility {
-    /// Longest that an answer waits for the others.
+    /// The maximum time that a response waits for the other nodes.
     long WAIT_MS_MAX = 2_000;
 
-    /// Completes once every live node serves what the metadata says at `index`, or when time is up.
+    /// Completes once every live node has applied the metadata up to `index`, or on timeout.
     ///
-    /// @return false if time was up
+    /// @return false on timeout
     CompletableFuture<Boolean> await(long index, long timeoutMs);
 
-    /// Whether the connection to another node broke a moment ago: it may be dead.
+    /// Returns true if the connection to the node was lost a moment ago, so the node may be dead.
     default boolean hasLost(NodeImage node) {
         return false;
     }
 
-    /// A node without others.
+    /// Returns the instance for a single-node cluster.
     static Visibility ofOneNode() {
         return (_, _) -> CompletableFuture.completedFuture(true);
     }

@@ -5,22 +5,22 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Changes of who votes in the metadata quorum, and who belongs to it; any node may be asked.
+/// Changes the voters and members of the metadata quorum. Can be called on any node.
 public interface VoterChanges {
-    /// What became of a change.
+    /// The result of a change.
     ///
-    /// @param message empty where the error says enough, or there is none
+    /// @param message empty on success, or if the error code needs no explanation
     record Result(Errors error, String message) {}
 
-    /// Makes a member that listens a voter, and lets it vote from now on.
+    /// Promotes an observer to a voter, and clears an earlier demotion.
     ///
-    /// @param directoryId empty to take the node whatever its directory
+    /// @param directoryId empty to match any directory id
     CompletableFuture<Result> addVoter(int nodeId, Optional<Uuid> directoryId);
 
-    /// Makes a voter one that listens, until it is added again: the cluster, which promotes nodes
-    /// where voters are missing, passes it over.
+    /// Demotes a voter to an observer until it is added again. The automatic promotion that
+    /// replaces missing voters skips it.
     CompletableFuture<Result> removeVoter(int nodeId, Optional<Uuid> directoryId);
 
-    /// Ends a node's membership. Done as well when it was none.
+    /// Removes a node from the quorum. Also succeeds if the node is not a member.
     CompletableFuture<Result> expel(int nodeId);
 }

@@ -22,11 +22,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.HashTreePSet;
 
-/// `WriteTxnMarkers`, API key 27, versions 1–2. Nodes do without it; it is how an operator's
-/// `kafka-transactions abort` ends a transaction that hangs in a partition.
+/// `WriteTxnMarkers`, API key 27, versions 1–2. Nodes do not send it to each other.
+/// `kafka-transactions abort` uses it to end a hanging transaction in a partition.
 ///
-/// A transaction that its producer still has open is aborted as a whole: a marker in one partition
-/// alone would tear it.
+/// A transaction that is still open is aborted in all its partitions, because a marker in only one
+/// partition would break atomicity.
 public final class WriteTxnMarkersHandler
         implements RequestHandler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
     private final Partitions partitions;

@@ -1,8 +1,9 @@
-/// One handler per Kafka API key.
+/// The request handler interface, the request router and the utilities that handlers share.
 ///
-/// What lives here: the meaning of each request. A handler's header lists its versions and what
-/// each brought. What it may touch: partitions, groups, configuration, the metadata image and the
-/// quorum; never a socket. Who calls it: `broker.net`, through [RequestRouter].
+/// There is one handler per Kafka API key, in the subpackages `records`, `group`, `txn`, `topic`,
+/// `config`, `security` and `cluster`. The class comment of each handler lists its versions and
+/// what each version added. Handlers do no socket I/O: `broker.net` calls them through
+/// [RequestRouter]. This package must not import its subpackages.
 @NullMarked
 package io.moldau.broker.api;
 

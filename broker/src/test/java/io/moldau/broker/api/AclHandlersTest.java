@@ -42,7 +42,7 @@ class AclHandlersTest {
                                 rig.image().clusterId(), ClusterImage.SECURITY_LEVEL));
     }
 
-    /// As Kafka 4.3.1 does without an authorizer.
+    /// Matches Kafka 4.3.1 without an authorizer.
     @Test
     void whoeverAsksForAccessControlListsHearsThatThereAreNone() {
         var open = new AccessControl(rig.metadata, AdminRig.NODE, false);

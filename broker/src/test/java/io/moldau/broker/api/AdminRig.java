@@ -11,9 +11,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.NodeImage;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigResource;
@@ -23,22 +21,21 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/// Node 1 with the quorum's real decisions and neither a log nor a socket: what its handlers
-/// answer.
+/// The dependencies of the handlers of node 1: the real metadata state machine in memory, without
+/// logs or sockets.
 final class AdminRig {
     static final int NODE = 1;
 
     final MemoryGroupStore store = new MemoryGroupStore();
-    final Loggers levels = new Loggers();
     final NodeAddresses addresses = NodeAddresses.advertisedTo(NODE);
     private final BrokerConfig started;
 
-    /// How far the other nodes have come.
+    /// Tests replace it to control when the other nodes apply metadata.
     Visibility visibility = Visibility.ofOneNode();
 
     final MetadataAccess metadata = new MetadataAccess(store, new AsSet());
 
-    /// The metadata of `store`, as handlers read and change it.
+    /// Returns the [MetadataAccess] of a single-node cluster over `store`.
     static MetadataAccess metadata(MetadataStore store) {
         return new MetadataAccess(store, Visibility.ofOneNode());
     }
@@ -60,7 +57,7 @@ final class AdminRig {
         return CoordinatorTopic.ofGroups(metadata, rig::config, Policies.NONE);
     }
 
-    /// @param settings names and values in turn
+    /// @param settings alternating names and values
     AdminRig(String... settings) {
         var given = new HashMap<>(Map.of("node.id", "1"));
         for (int i = 0; i < settings.length; i += 2) {
@@ -69,7 +66,7 @@ final class AdminRig {
         started = BrokerConfig.load(Sources.of(given));
     }
 
-    /// The settings in force, as the node's wiring lays them over each other.
+    /// Returns the effective configuration: the static settings with the dynamic overrides.
     BrokerConfig config() {
         var service = new ConfigService(started);
         service.start(image());
@@ -84,29 +81,7 @@ final class AdminRig {
         return image().configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
     }
 
-    NewTopics newTopics() {
-        return new NewTopics(metadata, this::config, Policies.NONE);
-    }
-
-    MetadataHandler metadataHandler() {
-        var offsetsTopic = CoordinatorTopic.ofGroups(metadata, this::config, Policies.NONE);
-        return new MetadataHandler(metadata, addresses, newTopics(), List.of(offsetsTopic));
-    }
-
-    CreateTopicsHandler createTopics() {
-        return new CreateTopicsHandler(metadata, newTopics(), this::config);
-    }
-
-    SettingChanges settingChanges() {
-        return new SettingChanges(
-                NODE, metadata, this::config, levels, _ -> Optional.empty(), Policies.NONE);
-    }
-
-    DescribeConfigsHandler describeConfigs() {
-        return new DescribeConfigsHandler(NODE, metadata, this::config, levels, List::of);
-    }
-
-    /// What the handler answers, as the client reads it from the wire.
+    /// Calls the handler and returns the response as a client would deserialize it.
     static <Q extends ApiMessage, S extends ApiMessage> S call(
             RequestHandler<Q, S> handler, int version, Q request) {
         var answer = start(handler, version, request).orTimeout(10, TimeUnit.SECONDS).join();
@@ -114,7 +89,7 @@ final class AdminRig {
                 answer, ApiMessageType.fromApiKey(answer.apiKey()).newResponse(), version);
     }
 
-    /// The same, without waiting for it and as the handler made it.
+    /// Calls the handler without waiting. The response is not serialized.
     static <Q extends ApiMessage, S extends ApiMessage> CompletableFuture<S> start(
             RequestHandler<Q, S> handler, int version, Q request) {
         assertThat(version).isBetween((int) handler.minVersion(), (int) handler.maxVersion());
@@ -126,7 +101,7 @@ final class AdminRig {
         return handler.handle(FakeConnection.context(handler.key(), version), received);
     }
 
-    /// Writes and reads a message at one version.
+    /// Serializes and deserializes a message at the given version.
     @SuppressWarnings("unchecked")
     static <M extends ApiMessage> M overTheWire(M message, ApiMessage empty, int version) {
         var cache = new ObjectSerializationCache();
@@ -139,21 +114,5 @@ final class AdminRig {
 
     static Errors error(short code) {
         return Errors.forCode(code);
-    }
-
-    /// Two loggers and their parent.
-    static final class Loggers implements LogLevels {
-        private final Map<String, String> levels =
-                new HashMap<>(Map.of("root", "INFO", "io.moldau.log", "INFO"));
-
-        @Override
-        public Map<String, String> levels() {
-            return Map.copyOf(levels);
-        }
-
-        @Override
-        public void set(String logger, Optional<String> level) {
-            levels.put(logger, level.orElse("INFO"));
-        }
     }
 }

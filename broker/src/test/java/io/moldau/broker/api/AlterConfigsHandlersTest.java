@@ -34,7 +34,7 @@ class AlterConfigsHandlersTest extends SettingsRig {
         assertThat(rig.overridesOf("t")).isEmpty();
     }
 
-    /// An operator changes them where he is, whether that node is up or not.
+    /// An operator can change them through any node, whether or not the target node is up.
     @Test
     void settingsOfAnotherNodeAreChangedHere() {
         // given
@@ -75,7 +75,7 @@ class AlterConfigsHandlersTest extends SettingsRig {
         rig.store.hold();
 
         // when
-        var handler = new IncrementalAlterConfigsHandler(rig.settingChanges());
+        var handler = new IncrementalAlterConfigsHandler(settingChanges());
         var first = AdminRig.start(handler, 1, request(T, step(OpType.APPEND, name, "0:1")));
         var second = AdminRig.start(handler, 1, request(T, step(OpType.APPEND, name, "0:2")));
         rig.store.release();
@@ -149,8 +149,8 @@ class AlterConfigsHandlersTest extends SettingsRig {
         assertThat(rig.image().configs(NODE)).isEmpty();
     }
 
-    /// Codes are those of Kafka 4.3.1, which refuses the second one too unless the node is the
-    /// controller by chance.
+    /// The error codes match Kafka 4.3.1, which rejects the second config too unless the node
+    /// happens to be the controller.
     @ParameterizedTest
     @CsvSource({"min.insync.replicas, 1", "unclean.leader.election.enable, true"})
     void whatLeadersAreElectedByIsSetForNoSingleNode(String name, String value) {
@@ -182,8 +182,7 @@ class AlterConfigsHandlersTest extends SettingsRig {
         assertThat(rig.image().configs(ALL_NODES)).isEqualTo(Map.of(name, "3"));
     }
 
-    /// Plug-ins and scripts have settings of their own. As Kafka 4.3.1 shows them: without the
-    /// value.
+    /// Plug-ins and scripts use custom configs. Kafka 4.3.1 also describes them without the value.
     @ParameterizedTest
     @CsvSource({"custom.plugin.key, secret", "num.replica.fetchers, 4"})
     void aBrokersSettingThatIsNotOursIsKeptAndNotShown(String name, String value) {
@@ -233,7 +232,7 @@ class AlterConfigsHandlersTest extends SettingsRig {
 
         // when
         var answer =
-                call(new IncrementalAlterConfigsHandler(rig.settingChanges()), 1, request)
+                call(new IncrementalAlterConfigsHandler(settingChanges()), 1, request)
                         .responses()
                         .getFirst();
 
@@ -311,10 +310,10 @@ class AlterConfigsHandlersTest extends SettingsRig {
 
         // then
         assertThat(error(refused.errorCode())).isEqualTo(expected);
-        assertThat(rig.levels.levels()).containsEntry("root", "INFO");
+        assertThat(levels.levels()).containsEntry("root", "INFO");
     }
 
-    /// As Kafka 4.3.1 does: nobody can say which of the changes was meant.
+    /// Matches Kafka 4.3.1: the intended change is ambiguous.
     @Test
     void aResourceNamedTwiceStaysAsItIs() {
         // given
@@ -330,7 +329,7 @@ class AlterConfigsHandlersTest extends SettingsRig {
 
         // when
         var answers =
-                call(new IncrementalAlterConfigsHandler(rig.settingChanges()), 0, request)
+                call(new IncrementalAlterConfigsHandler(settingChanges()), 0, request)
                         .responses();
 
         // then
@@ -340,7 +339,7 @@ class AlterConfigsHandlersTest extends SettingsRig {
         assertThat(rig.overridesOf("t")).isEmpty();
     }
 
-    // Replacing all settings
+    // AlterConfigs
 
     @Test
     void replacingForgetsWhatIsNotNamed() {
@@ -405,7 +404,7 @@ class AlterConfigsHandlersTest extends SettingsRig {
                                         .setValue(value)));
         var request = new AlterConfigsRequestData();
         request.resources().add(asked);
-        var answer = call(new AlterConfigsHandler(rig.settingChanges()), version, request);
+        var answer = call(new AlterConfigsHandler(settingChanges()), version, request);
         return error(answer.responses().getFirst().errorCode());
     }
 }

@@ -101,7 +101,7 @@ final class ApiVersionsHandlerTest {
                 .isEqualTo((short) 33);
     }
 
-    /// A client that hears of them asks, and writes a line about it into its log.
+    /// If the telemetry APIs are advertised, clients send the request and log a line about it.
     @Test
     void tellsOfTheMetricsOfClientsOnlyWhileSomebodyWantsThem() {
         // given
@@ -167,7 +167,7 @@ final class ApiVersionsHandlerTest {
         assertThat(answer.errorCode()).isEqualTo(error.code());
     }
 
-    /// A handler with a range of its own.
+    /// A stub handler with the given version range.
     private record Ranged(ApiKeys key, short minVersion, short maxVersion)
             implements RequestHandler<ApiMessage, ApiMessage> {
         @Override

@@ -42,7 +42,7 @@ class ClientQuotasHandlersTest {
                 .containsOnly(Errors.NONE);
     }
 
-    /// @param entity types and names in turn
+    /// @param entity alternating entity types and names
     private static EntryData entry(double rate, @Nullable String... entity) {
         var entry =
                 new EntryData()
@@ -65,7 +65,7 @@ class ClientQuotasHandlersTest {
         return new ComponentData().setEntityType(type).setMatchType(match).setMatch(name);
     }
 
-    /// The rates that are found, by whom they are for.
+    /// Returns the matching rates by entity.
     private Map<String, Double> describe(boolean strict, ComponentData... components) {
         var request =
                 new DescribeClientQuotasRequestData()

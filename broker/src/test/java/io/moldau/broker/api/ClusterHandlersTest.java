@@ -149,7 +149,7 @@ class ClusterHandlersTest {
                 .containsOnly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
-    /// As Kafka 4.3.1 answers.
+    /// Matches Kafka 4.3.1.
     @Test
     void theQuorumIsNotToldTogetherWithAnythingElse() {
         // given

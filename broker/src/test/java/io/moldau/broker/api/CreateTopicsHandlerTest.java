@@ -69,7 +69,7 @@ class CreateTopicsHandlerTest {
         rig.store.hold();
 
         // when
-        var answer = start(rig.createTopics(), LATEST, request(topic("t", 1, 1, Map.of())));
+        var answer = start(handler(rig), LATEST, request(topic("t", 1, 1, Map.of())));
 
         // then
         assertThat(answer).isNotDone();
@@ -78,7 +78,7 @@ class CreateTopicsHandlerTest {
         assertThat(rig.image().topic("t")).isNotNull();
     }
 
-    /// Whoever hears of a topic may produce to it through any node.
+    /// After the response, the client may produce to the topic through any node.
     @Test
     void theAnswerWaitsUntilEveryNodeServesTheTopic() {
         // given
@@ -92,7 +92,7 @@ class CreateTopicsHandlerTest {
                 };
 
         // when
-        var answer = start(rig.createTopics(), LATEST, request(topic("t", 1, 1, Map.of())));
+        var answer = start(handler(rig), LATEST, request(topic("t", 1, 1, Map.of())));
 
         // then
         assertThat(answer).isNotDone();
@@ -123,7 +123,7 @@ class CreateTopicsHandlerTest {
                         .setValidateOnly(true);
 
         // when
-        var answer = call(rig.createTopics(), LATEST, request);
+        var answer = call(handler(rig), LATEST, request);
 
         // then
         assertThat(answer.topics().find("a.b").errorCode()).isZero();
@@ -207,7 +207,7 @@ class CreateTopicsHandlerTest {
                         topic("once", 1, 1, Map.of()));
 
         // when
-        var answer = call(rig.createTopics(), LATEST, request);
+        var answer = call(handler(rig), LATEST, request);
 
         // then
         assertThat(answer.topics()).hasSize(2);
@@ -257,7 +257,7 @@ class CreateTopicsHandlerTest {
         var request = request(topic("a", 6_000, 1, Map.of()), topic("b", 6_000, 1, Map.of()));
 
         // when
-        var answer = call(rig.createTopics(), LATEST, request);
+        var answer = call(handler(rig), LATEST, request);
 
         // then
         assertThat(answer.topics())
@@ -271,7 +271,7 @@ class CreateTopicsHandlerTest {
         var rig = new AdminRig();
         for (int version = 2; version <= LATEST; version++) {
             var name = "v" + version;
-            var answer = call(rig.createTopics(), version, request(topic(name, 2, 1, Map.of())));
+            var answer = call(handler(rig), version, request(topic(name, 2, 1, Map.of())));
             var created = answer.topics().find(name);
             assertThat(error(created.errorCode())).isEqualTo(Errors.NONE);
             assertThat(created.numPartitions()).isEqualTo(version >= 5 ? 2 : -1);
@@ -279,8 +279,13 @@ class CreateTopicsHandlerTest {
         }
     }
 
+    private static CreateTopicsHandler handler(AdminRig rig) {
+        var newTopics = new NewTopics(rig.metadata, rig::config, Policies.NONE);
+        return new CreateTopicsHandler(rig.metadata, newTopics, rig::config);
+    }
+
     private static CreatableTopicResult create(AdminRig rig, CreatableTopic topic) {
-        CreateTopicsResponseData answer = call(rig.createTopics(), LATEST, request(topic));
+        CreateTopicsResponseData answer = call(handler(rig), LATEST, request(topic));
         return answer.topics().find(topic.name());
     }
 

@@ -32,7 +32,7 @@ class DeleteRecordsHandlerTest {
         fixture.close();
     }
 
-    /// As Kafka 4.3.1 answers.
+    /// Matches Kafka 4.3.1.
     @ParameterizedTest
     @CsvSource({
         "delete, NONE",

@@ -52,7 +52,7 @@ class DescribeConfigsHandlerTest extends SettingsRig {
         // when
         var result =
                 call(
-                                rig.describeConfigs(),
+                                describeConfigs(),
                                 DESCRIBE,
                                 new DescribeConfigsRequestData().setResources(List.of(asked)))
                         .results()
@@ -139,7 +139,7 @@ class DescribeConfigsHandlerTest extends SettingsRig {
                                 List.of(resource(new ConfigResource(type, name)), resource(T)));
 
         // when
-        var results = call(rig.describeConfigs(), DESCRIBE, request).results();
+        var results = call(describeConfigs(), DESCRIBE, request).results();
 
         // then
         assertThat(results)
@@ -153,7 +153,7 @@ class DescribeConfigsHandlerTest extends SettingsRig {
         rig.store.withTopic("t", 1);
         for (int version = 1; version <= DESCRIBE; version++) {
             var request = new DescribeConfigsRequestData().setResources(List.of(resource(T)));
-            var result = call(rig.describeConfigs(), version, request).results().getFirst();
+            var result = call(describeConfigs(), version, request).results().getFirst();
             assertThat(error(result.errorCode())).isEqualTo(Errors.NONE);
             assertThat(entry(result, "retention.ms").value()).isEqualTo("86400000");
         }

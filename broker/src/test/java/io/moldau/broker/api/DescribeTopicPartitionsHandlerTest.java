@@ -115,7 +115,7 @@ class DescribeTopicPartitionsHandlerTest {
                         Errors.INVALID_TOPIC_EXCEPTION);
     }
 
-    /// As Kafka 4.3.1 answers.
+    /// Matches Kafka 4.3.1.
     @Test
     void whatMayBeDoneToATopicIsToldUnlessItHasNoName() {
         // when

@@ -24,7 +24,7 @@ class FailureTest {
     void clientsComeAgainAfterWhatPasses(ApiKeys asked) {
         var passing =
                 Stream.of(
-                        new QuorumUnavailableException("nobody leads"),
+                        new QuorumUnavailableException("no quorum leader"),
                         new TimeoutException(),
                         new RejectedExecutionException(),
                         new UncheckedIOException(new IOException("disk")));

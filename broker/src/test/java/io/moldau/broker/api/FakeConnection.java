@@ -5,9 +5,9 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// A client on `127.0.0.1:50000` that dialled port 9092 of listener `PLAINTEXT`.
+/// A connection from `127.0.0.1:50000` to port 9092 of the listener `PLAINTEXT`.
 final class FakeConnection implements Connection {
-    /// The context of a request of `client` over a connection of its own.
+    /// Returns a request context with the client id `client` on a new connection.
     static RequestContext context(ApiKeys key, int version) {
         return new RequestContext(key, (short) version, 1, "client", new FakeConnection());
     }

@@ -106,7 +106,7 @@ class FetchHandlerTest {
                 .isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
     }
 
-    /// As Kafka has it: a limit that is used up leaves room for the answer's first batch.
+    /// As in Kafka, an exhausted limit still allows the first batch of the response.
     @Test
     void whoWantsLessThanNothingGetsABatchOfTheNextPartition() {
         // given
@@ -133,7 +133,7 @@ class FetchHandlerTest {
         assertThat(Errors.forCode(found.errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
-    /// As Kafka 4.3.1 has it in this request, and in no other.
+    /// Kafka 4.3.1 does this for Fetch only.
     @Test
     void anyNegativeLeaderEpochIsNone() {
         // given
@@ -320,7 +320,7 @@ class FetchHandlerTest {
         boolean atOnce = early.isDone();
 
         // when
-        fixture.register(PartitionsFixture.NODE, 9092); // Leads again, in its next life.
+        fixture.register(PartitionsFixture.NODE, 9092); // A new incarnation leads in a new epoch.
         var found = only(join(early));
 
         // then

@@ -13,7 +13,7 @@ import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Makes the handlers that tests of fetching ask.
+/// Creates fetch handlers for tests.
 final class FetchHandlers {
     private static final int SESSIONS_MAX = 10;
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
@@ -24,7 +24,7 @@ final class FetchHandlers {
         return over(fixture, () -> CompletableFuture.completedFuture(null));
     }
 
-    /// @param barrier of the metadata quorum: see [MetadataAccess#barrier]
+    /// @param barrier supplies the result of [MetadataAccess#barrier]
     static FetchHandler over(PartitionsFixture fixture, Supplier<CompletableFuture<?>> barrier) {
         return new FetchHandler(
                 fixture.partitions(),
@@ -50,7 +50,7 @@ final class FetchHandlers {
 
         @Override
         public CompletableFuture<Outcome> submit(MetadataCommand command) {
-            throw new UnsupportedOperationException("who fetches changes nothing");
+            throw new UnsupportedOperationException("a fetch must not submit metadata commands");
         }
 
         @Override

@@ -26,10 +26,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
 
-/// Whatever a reader's limits are, what it gets it can read, and nobody starves.
+/// For any fetch limits, a response contains readable batches and no partition starves.
 class FetchLimitsPropertyTest {
     private static final int VERSION = 12;
-    private static final int BROKER_BYTES_MAX = 1 << 20; // Of FetchHandlers.
+    private static final int BROKER_BYTES_MAX = 1 << 20; // As in FetchHandlers.
 
     private static Path folder;
     private static PartitionsFixture fixture;
@@ -53,12 +53,12 @@ class FetchLimitsPropertyTest {
 
     private record Batch(long lastOffset, int bytes) {}
 
-    /// One partition, and how far the reader has come.
+    /// One partition and the consumer's position in it.
     private static final class Reading {
         final int index;
         final List<Batch> batches = new ArrayList<>();
         long offset;
-        int emptyAnswers; // In a row, while there is something to read.
+        int emptyAnswers; // Consecutive, while records remain.
 
         Reading(int index) {
             this.index = index;
@@ -68,7 +68,7 @@ class FetchLimitsPropertyTest {
             return batches.stream().filter(batch -> batch.lastOffset() >= offset).toList();
         }
 
-        /// How many bytes an answer holds of it, by walking from batch to batch.
+        /// Returns the number of bytes that the response should contain for this partition.
         int expectedBytes(Limits limits, int bytesLeft, boolean isFirst) {
             if (left().isEmpty()) {
                 return 0;
@@ -108,11 +108,12 @@ class FetchLimitsPropertyTest {
             // then
             takeAll(answer, readings, limits);
         }
-        fetch(new FetchRequestData().setSessionId(sessionId).setSessionEpoch(-1)); // Ends it.
+        fetch(new FetchRequestData().setSessionId(sessionId).setSessionEpoch(-1)); // Closes the session.
     }
 
-    /// Checks the answer partition by partition, in the order in which they were asked for, and
-    /// reads on. Those that had records come last next time, as clients and sessions have it.
+    /// Checks the response partition by partition, in request order, and advances the positions.
+    /// Partitions that returned records move to the end of the order, as in clients and fetch
+    /// sessions.
     private static void takeAll(FetchResponseData answer, List<Reading> readings, Limits limits) {
         int bytesLeft = limits.answerBytes();
         boolean isFirst = true;
@@ -133,13 +134,13 @@ class FetchLimitsPropertyTest {
         }
     }
 
-    /// Takes whole batches only, as clients do.
+    /// Consumes only complete batches, as clients do.
     private static void readOn(Reading reading, MemoryRecords records) {
         long before = reading.offset;
         for (var batch : records.batches()) {
             reading.offset = batch.nextOffset();
         }
-        assertThat(reading.offset).as("a whole batch to read").isGreaterThan(before);
+        assertThat(reading.offset).as("offset after at least one complete batch").isGreaterThan(before);
         reading.emptyAnswers = 0;
     }
 
@@ -169,7 +170,7 @@ class FetchLimitsPropertyTest {
             reading.batches.add(new Batch(next - 1, batch.remaining()));
             append(topic, reading.index, batch);
         }
-        reading.offset = next == 0 ? 0 : random.nextLong(next); // In the middle of a batch, maybe.
+        reading.offset = next == 0 ? 0 : random.nextLong(next); // Possibly inside a batch.
     }
 
     private static void append(String topic, int index, ByteBuffer batch) {

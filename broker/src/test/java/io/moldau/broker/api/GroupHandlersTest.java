@@ -52,10 +52,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The group APIs as clients of every version see them. Each answer is also written at its version,
-/// since a field that a version cannot hold would fail only there.
+/// Tests the group APIs at every version. Each response is also serialized at its version, because
+/// a field that the version does not support fails only then.
 ///
-/// Error codes and shapes are those that Apache Kafka 4.3.1 gave to the same requests.
+/// The error codes and response structures are those of Apache Kafka 4.3.1 for the same requests.
 class GroupHandlersTest {
     private final Shards shards = Shards.start(1, "test-group", Clock.system());
     private final MemoryGroupStore store = new MemoryGroupStore();
@@ -100,7 +100,7 @@ class GroupHandlersTest {
         }
     }
 
-    /// Trap 6: a replication factor of 3 on one node must not keep groups from starting.
+    /// A replication factor of 3 on a single node must not prevent groups from starting.
     @Test
     void theOffsetsTopicIsCreatedWithNoMoreReplicasThanThereAreNodes() {
         // given
@@ -211,7 +211,7 @@ class GroupHandlersTest {
         }
     }
 
-    /// It was paused, and what came meanwhile is still to be applied.
+    /// The node was paused and has not yet applied the metadata that was committed meanwhile.
     @Test
     void offsetFetchWaitsForTheNewestBeforeItTellsAnOffset() {
         // given
@@ -301,7 +301,7 @@ class GroupHandlersTest {
         // then
         assertThat(share.coordinators().getFirst().errorCode())
                 .isEqualTo(Errors.INVALID_REQUEST.code());
-        assertThat(share.coordinators().getFirst().errorMessage()).contains("not served");
+        assertThat(share.coordinators().getFirst().errorMessage()).contains("not supported");
     }
 
     private FindCoordinatorHandler findCoordinator() {
@@ -563,7 +563,7 @@ class GroupHandlersTest {
                 .isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
     }
 
-    // ---- operators ----
+    // ---- admin requests ----
 
     @Test
     void groupsAreListedByStateAndType() {
@@ -736,7 +736,7 @@ class GroupHandlersTest {
         return new OffsetDeleteRequestData().setGroupId(group).setTopics(topics);
     }
 
-    /// Calls a handler at a version, and writes the answer as the wire of that version would.
+    /// Calls a handler, and checks that the response can be serialized at that version.
     private static <Q extends ApiMessage, S extends ApiMessage> S call(
             RequestHandler<Q, S> handler, int version, Q request) {
         assertThat(version).isBetween((int) handler.minVersion(), (int) handler.maxVersion());

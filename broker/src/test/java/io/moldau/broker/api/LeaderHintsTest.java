@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class LeaderHintsTest {
     private final MemoryGroupStore store = new MemoryGroupStore();
 
-    /// An answer that carries what its version has no room for cannot be written at all.
+    /// A response cannot be serialized with fields that its version does not support.
     @Test
     void nodesAreNamedOnlyAtVersionsThatHaveRoomForThem() {
         assertThat(named(ApiKeys.FETCH, 12)).isEmpty();

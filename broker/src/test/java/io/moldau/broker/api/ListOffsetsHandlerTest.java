@@ -40,7 +40,7 @@ class ListOffsetsHandlerTest {
         fixture.close();
     }
 
-    /// librdkafka asks with v2, which has no place for the epoch of what is found.
+    /// librdkafka uses v2, which has no leader epoch field.
     @ParameterizedTest
     @MethodSource("versions")
     void tellsTheEndToEveryVersion(int version) {

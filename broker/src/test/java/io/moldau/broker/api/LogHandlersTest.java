@@ -43,7 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What handlers tell of the logs themselves.
+/// Tests the handlers that report the state of partition logs.
 class LogHandlersTest {
     @TempDir private Path folder;
     private PartitionsFixture fixture;
@@ -75,7 +75,7 @@ class LogHandlersTest {
         assertThat(producers.getFirst().currentTxnStartOffset()).isEqualTo(-1);
     }
 
-    /// Admins ask a node of their choice what its replica knows.
+    /// The admin client may query a specific replica.
     @Test
     void aFollowerTellsItsProducersToo() {
         // given
@@ -113,8 +113,9 @@ class LogHandlersTest {
         assertThat(error(illegal.getFirst().errorCode())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
     }
 
-    /// Classic bug 13: a consumer took the −1 of a node that did not lead for the end of the log,
-    /// and went back (redpanda#6301); producers were told of offset 0 that nobody had written.
+    /// Guards against two known bugs: a consumer treated a non-leader's −1 as the log end offset
+    /// and rewound (redpanda#6301), and producers received offset 0 for records that were never
+    /// written.
     @Test
     void whoDoesNotLeadNamesNoOffset() {
         // given
@@ -165,7 +166,8 @@ class LogHandlersTest {
                 .getFirst();
     }
 
-    /// A reader that begins at the end of an empty partition asks later where that epoch ended.
+    /// A consumer that starts at the end of an empty partition later requests the end offset of
+    /// that epoch.
     @Test
     void theEpochOfAnEmptyPartitionIsKnown() {
         // given
@@ -180,12 +182,12 @@ class LogHandlersTest {
         assertThat(epochEndOf("t", 0).endOffset()).isZero();
     }
 
-    /// As Kafka 4.3.1 answers.
+    /// Matches Kafka 4.3.1.
     @Test
     void anEarlierEpochWithoutRecordsEndsWhereThePresentOneBegan() {
         // given
         fixture.createTopic("t", 1);
-        fixture.register(PartitionsFixture.NODE, 9092); // Leads again, in its next life.
+        fixture.register(PartitionsFixture.NODE, 9092); // A new incarnation leads in a new epoch.
 
         // when
         var end = epochEndOf("t", 0);
@@ -201,7 +203,7 @@ class LogHandlersTest {
         // given
         fixture.createTopic("t", 1);
         append("t", PartitionsFixture.batch("a", "b"));
-        fixture.register(PartitionsFixture.NODE, 9092); // Leads again, in its next life.
+        fixture.register(PartitionsFixture.NODE, 9092); // A new incarnation leads in a new epoch.
         append("t", PartitionsFixture.batch("c", "d", "e"));
 
         // when

@@ -17,7 +17,7 @@ class LostLeadersTest {
 
     @BeforeEach
     void create() {
-        rig.store.withTopic("led", 1); // By node 1.
+        rig.store.withTopic("led", 1); // Led by node 1.
         rig.visibility =
                 new Visibility() {
                     @Override

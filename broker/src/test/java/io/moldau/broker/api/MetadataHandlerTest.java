@@ -32,8 +32,8 @@ class MetadataHandlerTest {
         rig.store.withTopic("a", 1);
 
         // when
-        var v0 = call(rig.metadataHandler(), 0, ask());
-        var v1 = call(rig.metadataHandler(), 1, ask());
+        var v0 = call(handler(rig), 0, ask());
+        var v1 = call(handler(rig), 1, ask());
 
         // then
         assertThat(names(v0)).containsExactly("a");
@@ -48,7 +48,7 @@ class MetadataHandlerTest {
         rig.store.withTopic("b", 3);
 
         // when
-        var answer = call(rig.metadataHandler(), LATEST, new MetadataRequestData().setTopics(null));
+        var answer = call(handler(rig), LATEST, new MetadataRequestData().setTopics(null));
 
         // then
         assertThat(names(answer)).containsExactlyInAnyOrder("a", "b");
@@ -62,7 +62,7 @@ class MetadataHandlerTest {
         var rig = new AdminRig("num.partitions", "3");
 
         // when
-        var answer = call(rig.metadataHandler(), LATEST, ask("new"));
+        var answer = call(handler(rig), LATEST, ask("new"));
 
         // then
         var topic = answer.topics().find("new");
@@ -78,7 +78,7 @@ class MetadataHandlerTest {
         rig.store.hold();
 
         // when
-        var answer = start(rig.metadataHandler(), LATEST, ask("new"));
+        var answer = start(handler(rig), LATEST, ask("new"));
 
         // then
         assertThat(answer).isNotDone();
@@ -86,7 +86,7 @@ class MetadataHandlerTest {
         assertThat(answer.join().topics().find("new").errorCode()).isZero();
     }
 
-    /// Kafka 4.3.1 gives the same error for a topic that is on its way.
+    /// Kafka 4.3.1 returns the same error for a topic that is being created.
     @Test
     void whatExistsIsToldAtOnceWhileTheQuorumHasNoMajority() {
         // given
@@ -96,7 +96,7 @@ class MetadataHandlerTest {
         rig.store.loseMajority();
 
         // when
-        var answer = start(rig.metadataHandler(), LATEST, ask("a", "new"));
+        var answer = start(handler(rig), LATEST, ask("a", "new"));
 
         // then
         assertThat(answer).isDone();
@@ -113,7 +113,7 @@ class MetadataHandlerTest {
         rig.store.hold();
 
         // when
-        var answer = call(rig.metadataHandler(), LATEST, ask("a", "new"));
+        var answer = call(handler(rig), LATEST, ask("a", "new"));
 
         // then
         assertThat(answer.topics())
@@ -129,8 +129,8 @@ class MetadataHandlerTest {
 
         // when
         var byClient =
-                call(open.metadataHandler(), LATEST, ask("new").setAllowAutoTopicCreation(false));
-        var bySetting = call(closed.metadataHandler(), LATEST, ask("new"));
+                call(handler(open), LATEST, ask("new").setAllowAutoTopicCreation(false));
+        var bySetting = call(handler(closed), LATEST, ask("new"));
 
         // then
         assertThat(errorOf(byClient, "new")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -146,7 +146,7 @@ class MetadataHandlerTest {
         var rig = new AdminRig();
 
         // when
-        var answer = call(rig.metadataHandler(), LATEST, ask(name, "fine"));
+        var answer = call(handler(rig), LATEST, ask(name, "fine"));
 
         // then
         assertThat(errorOf(answer, name)).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
@@ -161,7 +161,7 @@ class MetadataHandlerTest {
         rig.store.withTopic("a.b", 1);
 
         // when
-        var answer = call(rig.metadataHandler(), LATEST, ask("new", "a_b"));
+        var answer = call(handler(rig), LATEST, ask("new", "a_b"));
 
         // then
         assertThat(errorOf(answer, "new")).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
@@ -174,7 +174,7 @@ class MetadataHandlerTest {
         var rig = new AdminRig("offsets.topic.replication.factor", "3");
 
         // when
-        var answer = call(rig.metadataHandler(), LATEST, ask(Topic.GROUP_METADATA_TOPIC_NAME));
+        var answer = call(handler(rig), LATEST, ask(Topic.GROUP_METADATA_TOPIC_NAME));
 
         // then
         var topic = answer.topics().find(Topic.GROUP_METADATA_TOPIC_NAME);
@@ -196,7 +196,7 @@ class MetadataHandlerTest {
         var rig = new AdminRig();
 
         // when
-        var answer = call(rig.metadataHandler(), LATEST, ask(name));
+        var answer = call(handler(rig), LATEST, ask(name));
 
         // then
         assertThat(errorOf(answer, name)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -211,7 +211,7 @@ class MetadataHandlerTest {
         rig.visibility = (_, _) -> everywhere;
 
         // when
-        var answer = AdminRig.start(rig.metadataHandler(), LATEST, ask("new"));
+        var answer = AdminRig.start(handler(rig), LATEST, ask("new"));
 
         // then
         assertThat(answer).isNotDone();
@@ -227,7 +227,7 @@ class MetadataHandlerTest {
         var unknown = Uuid.randomUuid();
 
         // when
-        var answer = call(rig.metadataHandler(), 12, askById(id, unknown));
+        var answer = call(handler(rig), 12, askById(id, unknown));
 
         // then
         assertThat(answer.topics())
@@ -249,7 +249,7 @@ class MetadataHandlerTest {
         var id = rig.store.withTopic("a", 1);
 
         // when
-        var answer = call(rig.metadataHandler(), version, askById(id));
+        var answer = call(handler(rig), version, askById(id));
 
         // then
         assertThat(answer.topics())
@@ -263,7 +263,7 @@ class MetadataHandlerTest {
         var rig = new AdminRig();
 
         // when
-        var answer = call(rig.metadataHandler(), LATEST, ask("a", "a"));
+        var answer = call(handler(rig), LATEST, ask("a", "a"));
 
         // then
         assertThat(names(answer)).containsExactly("a");
@@ -279,8 +279,8 @@ class MetadataHandlerTest {
                         .setIncludeClusterAuthorizedOperations(true);
 
         // when
-        var asked = call(rig.metadataHandler(), 8, asking);
-        var notAsked = call(rig.metadataHandler(), 8, ask("a"));
+        var asked = call(handler(rig), 8, asking);
+        var notAsked = call(handler(rig), 8, ask("a"));
 
         // then
         assertThat(asked.clusterAuthorizedOperations()).isEqualTo(0b1_1111_1010_0000);
@@ -299,8 +299,8 @@ class MetadataHandlerTest {
         registerWith(dialled, new NodeEndpoint("PLAINTEXT", "", 0, SecurityProtocol.PLAINTEXT));
 
         // when
-        var first = call(advertised.metadataHandler(), LATEST, ask());
-        var second = call(dialled.metadataHandler(), LATEST, ask());
+        var first = call(handler(advertised), LATEST, ask());
+        var second = call(handler(dialled), LATEST, ask());
 
         // then
         assertThat(first.brokers().find(1).host() + ":" + first.brokers().find(1).port())
@@ -317,13 +317,19 @@ class MetadataHandlerTest {
         registerWith(rig, new NodeEndpoint("INTERNAL", "inside", 9093, SecurityProtocol.PLAINTEXT));
 
         // when
-        var answer = call(rig.metadataHandler(), LATEST, ask("a"));
+        var answer = call(handler(rig), LATEST, ask("a"));
 
         // then
         var partition = answer.topics().find("a").partitions().getFirst();
         assertThat(answer.brokers()).isEmpty();
         assertThat(partition.leaderId()).isEqualTo(-1);
         assertThat(error(partition.errorCode())).isEqualTo(Errors.LISTENER_NOT_FOUND);
+    }
+
+    private static MetadataHandler handler(AdminRig rig) {
+        var newTopics = new NewTopics(rig.metadata, rig::config, Policies.NONE);
+        var offsetsTopic = CoordinatorTopic.ofGroups(rig.metadata, rig::config, Policies.NONE);
+        return new MetadataHandler(rig.metadata, rig.addresses, newTopics, List.of(offsetsTopic));
     }
 
     private static void registerWith(AdminRig rig, NodeEndpoint endpoint) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A reader that names no leader epoch has read further than this node's log goes.
+/// A consumer that sends no leader epoch fetches beyond this node's log end offset.
 class OutOfRangeTest {
     private static final int BEFORE_LEADER_EPOCHS = 8;
 
@@ -72,7 +72,7 @@ class OutOfRangeTest {
     @Test
     void aLeaderThatIsCutOffSendsTheReaderAway() {
         var found =
-                fetch(() -> CompletableFuture.failedFuture(new IllegalStateException("cut off")));
+                fetch(() -> CompletableFuture.failedFuture(new IllegalStateException("quorum unreachable")));
 
         assertThat(Errors.forCode(found.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }

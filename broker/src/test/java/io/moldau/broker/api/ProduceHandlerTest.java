@@ -67,7 +67,7 @@ class ProduceHandlerTest {
         assertThat(second.logStartOffset()).isZero();
     }
 
-    /// As Kafka 4.3.1 answers.
+    /// Matches Kafka 4.3.1.
     @Test
     void clientsDoNotWriteToTheBrokersOwnTopics() {
         // given
@@ -96,7 +96,7 @@ class ProduceHandlerTest {
         assertThat(produce("t", 0, PartitionsFixture.batch("d")).baseOffset()).isEqualTo(3);
     }
 
-    /// As Kafka 4.3.1 does.
+    /// Matches Kafka 4.3.1.
     @Test
     void ofAPartitionThatIsNamedTwiceTheLastRecordsAreWritten() {
         // given
@@ -127,7 +127,7 @@ class ProduceHandlerTest {
         // then
         assertThat(Errors.forCode(answer.errorCode()))
                 .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(answer.logStartOffset()).isZero(); // It may be a deletion, and no gap.
+        assertThat(answer.logStartOffset()).isZero(); // Distinguishes a gap from deleted records.
     }
 
     @Test

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a consumer with `isolation.level=read_committed` is answered.
+/// Tests the responses to a consumer with `isolation.level=read_committed`.
 class ReadCommittedTest {
     private static final byte COMMITTED = 1;
     private static final byte UNCOMMITTED = 0;
@@ -133,7 +133,8 @@ class ReadCommittedTest {
                 .isInstanceOf(AppendResult.Appended.class);
     }
 
-    /// As replication would bring it, or a coordinator; the next plain record makes it readable.
+    /// Appends directly to the log, as replication or a coordinator would. The next
+    /// non-transactional append advances the high watermark.
     private void inTransaction(String... values) {
         var batch = transactional(values);
         onLog(log -> log.append(batch, AppendMode.TRANSACTION, log.latestEpoch(), now()));

@@ -9,9 +9,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What clients with SASL hear on a listener without, as a Kafka 4.3.1 says it.
+/// Tests the responses to SASL requests on a listener without SASL. They match Kafka 4.3.1.
 final class SaslHandlersTest {
-    /// APIS.md, trap 2: after a handshake at version 0 bare tokens would follow, but there is none.
+    /// Raw tokens would follow a v0 handshake, but the handshake fails.
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void offersNoMechanism(int version) {

@@ -3,7 +3,10 @@ package io.moldau.broker.api;
 import static io.moldau.broker.api.AdminRig.call;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -15,7 +18,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 
-/// A node with settings of its own, and short ways to change and describe settings.
+/// A node with a static configuration, and helpers that alter and describe configs.
 abstract class SettingsRig {
     static final int DESCRIBE = 4;
     static final ConfigResource T = new ConfigResource(ConfigResource.Type.TOPIC, "t");
@@ -23,6 +26,22 @@ abstract class SettingsRig {
     static final ConfigResource ALL_NODES = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     final AdminRig rig = new AdminRig("log.retention.hours", "24");
+    final Loggers levels = new Loggers();
+
+    SettingChanges settingChanges() {
+        return new SettingChanges(
+                AdminRig.NODE,
+                rig.metadata,
+                rig::config,
+                levels,
+                _ -> Optional.empty(),
+                Policies.NONE);
+    }
+
+    DescribeConfigsHandler describeConfigs() {
+        return new DescribeConfigsHandler(
+                AdminRig.NODE, rig.metadata, rig::config, levels, List::of);
+    }
 
     AlterConfigsResourceResponse set(ConfigResource resource, String name, String value) {
         return alter(resource, step(OpType.SET, name, value));
@@ -30,7 +49,7 @@ abstract class SettingsRig {
 
     AlterConfigsResourceResponse alter(ConfigResource resource, AlterableConfig... steps) {
         return call(
-                        new IncrementalAlterConfigsHandler(rig.settingChanges()),
+                        new IncrementalAlterConfigsHandler(settingChanges()),
                         1,
                         request(resource, steps))
                 .responses()
@@ -59,7 +78,7 @@ abstract class SettingsRig {
                         .setIncludeDocumentation(true)
                         .setIncludeSynonyms(true)
                         .setResources(List.of(resource(resource)));
-        return call(rig.describeConfigs(), DESCRIBE, request).results().getFirst();
+        return call(describeConfigs(), DESCRIBE, request).results().getFirst();
     }
 
     static DescribeConfigsResource resource(ConfigResource resource) {
@@ -74,5 +93,21 @@ abstract class SettingsRig {
                 .filter(entry -> entry.name().equals(name))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /// The root logger and one child.
+    static final class Loggers implements LogLevels {
+        private final Map<String, String> levels =
+                new HashMap<>(Map.of("root", "INFO", "io.moldau.log", "INFO"));
+
+        @Override
+        public Map<String, String> levels() {
+            return Map.copyOf(levels);
+        }
+
+        @Override
+        public void set(String logger, Optional<String> level) {
+            levels.put(logger, level.orElse("INFO"));
+        }
     }
 }

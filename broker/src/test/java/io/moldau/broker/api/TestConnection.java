@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// A connection without a socket. Its time stands still: scheduled tasks run when a test says so.
+/// A connection without a socket. Scheduled tasks run only when the test calls [#timePasses()].
 public final class TestConnection implements Connection {
     private final List<Runnable> scheduled = new ArrayList<>();
     private final List<Runnable> closeListeners = new ArrayList<>();
@@ -19,7 +19,7 @@ public final class TestConnection implements Connection {
         return new RequestContext(key, (short) version, 1, "test-client", this);
     }
 
-    /// Lets the time of all that was scheduled come.
+    /// Runs all scheduled tasks, regardless of their delays.
     public void timePasses() {
         List<Runnable> due;
         synchronized (scheduled) {

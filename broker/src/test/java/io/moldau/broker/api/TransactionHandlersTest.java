@@ -60,11 +60,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A transaction from its first request to its last, as a client's requests and nothing else.
+/// Tests transactions from the first request to the last, through the request handlers only.
 class TransactionHandlersTest {
     private static final String ID = "billing";
 
-    /// Clients of before Kafka 4.0 announce each partition, and stay in their epoch.
+    /// The Produce version of clients older than Kafka 4.0, which add each partition explicitly and
+    /// keep their epoch across transactions.
     private static final int ANNOUNCED = 11;
 
     private static final int IMPLIED = 12;
@@ -99,7 +100,7 @@ class TransactionHandlersTest {
         rig.close();
     }
 
-    // ---- what clients ask for ----
+    // ---- requests ----
 
     private ProducerEpoch begin() {
         var ids = new ProducerIds(TransactionRig.NODE, metadata);
@@ -221,7 +222,7 @@ class TransactionHandlersTest {
                 .getFirst();
     }
 
-    /// Up to where readers of committed records come, on the partition's shard.
+    /// Returns the last stable offset, read on the partition's shard.
     private long stableEnd() {
         var partition = partition();
         return onLog(log -> log.lastStableOffset(partition.highWatermark()));
@@ -238,7 +239,7 @@ class TransactionHandlersTest {
                 .join();
     }
 
-    // ---- what comes of it ----
+    // ---- tests ----
 
     @Test
     void recordsShowWhenTheirTransactionHasEnded() {
@@ -270,7 +271,7 @@ class TransactionHandlersTest {
         // then
         assertThat(late).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
         assertThat(error(end.errorCode())).isEqualTo(Errors.PRODUCER_FENCED);
-        assertThat(stableEnd()).isEqualTo(2); // One record and the marker that aborts it.
+        assertThat(stableEnd()).isEqualTo(2); // One record and the abort marker.
     }
 
     @Test
@@ -414,7 +415,7 @@ class TransactionHandlersTest {
         assertThat(error(response.errorCode())).isEqualTo(Errors.PRODUCER_FENCED);
     }
 
-    /// `kafka-transactions abort` names one partition; the others are not left with half of it.
+    /// `kafka-transactions abort` names one partition, but the abort must apply to all.
     @Test
     void anOperatorAbortsATransactionAsAWhole() {
         // given
@@ -446,7 +447,7 @@ class TransactionHandlersTest {
         assertThat(open).isEqualTo((short) -1);
     }
 
-    /// Of a log that came from elsewhere, or lost its marker with a disk.
+    /// This happens if a log was imported, or lost its marker in a disk failure.
     @Test
     void aTransactionThatNobodyKnowsOfEndsByItself() {
         // given
@@ -502,8 +503,8 @@ class TransactionHandlersTest {
         assertThat(send(IMPLIED, producer, 1)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
     }
 
-    /// A cluster of one version raises its level as soon as its nodes are there. One that is being
-    /// upgraded does so when somebody wants it to.
+    /// A cluster whose nodes all run one version finalizes its feature level as soon as they have
+    /// registered. During an upgrade, an operator finalizes it.
     @Test
     void producersComeAgainWhereTransactionsAreAboutToBeServedAndNotWhereAnUpgradeIsOpen() {
         try (var fresh = new TransactionRig(folder.resolve("fresh"), 1)) {

@@ -45,7 +45,7 @@ class UpdateFeaturesHandlerTest {
         assertThat(rig.image().featureLevel()).isEqualTo(1);
     }
 
-    /// There is no way back from it, and that is what the operator has not asked for.
+    /// Raising the level is irreversible, and the operator did not request it.
     @Test
     void neverRaisesTheLevelByADowngrade() {
         for (int version = 0; version <= 2; version++) {
@@ -71,7 +71,7 @@ class UpdateFeaturesHandlerTest {
         assertThat(answer.errorMessage()).contains("not 99");
     }
 
-    /// What consoles and `kafka-features.sh upgrade --metadata 4.3` ask for.
+    /// Admin UIs and `kafka-features.sh upgrade --metadata 4.3` request these levels.
     @Test
     void kafkasLevelsAreThereAndStay() {
         var features = ClusterFeatures.of(rig.image());
@@ -88,6 +88,6 @@ class UpdateFeaturesHandlerTest {
     void refusesAFeatureThatIsNotThere() {
         var answer = call(handler, 2, update("teleport.version", 1));
 
-        assertThat(answer.errorMessage()).isEqualTo("There is no feature teleport.version here.");
+        assertThat(answer.errorMessage()).isEqualTo("The feature teleport.version is not supported.");
     }
 }

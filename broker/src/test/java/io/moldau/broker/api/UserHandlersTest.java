@@ -141,7 +141,7 @@ class UserHandlersTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /// As the JDK derives it.
+    /// Derives the salted password independently, with the JDK's PBKDF2.
     private static byte[] salted(String password, byte[] salt) {
         try {
             var spec = new javax.crypto.spec.PBEKeySpec(password.toCharArray(), salt, 4096, 512);

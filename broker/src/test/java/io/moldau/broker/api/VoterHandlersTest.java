@@ -23,7 +23,7 @@ class VoterHandlersTest {
     private final AdminRig rig = new AdminRig();
     private final Quorum quorum = new Quorum();
 
-    /// Notes what it is asked, and answers what it was told to.
+    /// Records the calls and returns a preset result.
     private static final class Quorum implements VoterChanges {
         private final List<String> asked = new ArrayList<>();
         private Result answer = DONE;
