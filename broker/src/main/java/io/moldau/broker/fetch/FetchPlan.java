@@ -5,18 +5,21 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What one fetch request amounts to, together with the session that it belongs to.
+/// The result of resolving a Fetch request against its session: either the partitions to read or a
+/// session error.
 public sealed interface FetchPlan {
-    /// The session cannot go on; the client starts a new one.
+    /// A session error. The client must create a new session.
     record Refused(Errors error) implements FetchPlan {}
 
-    /// @param sessionId to answer with; 0 where there is none
-    /// @param targets in the order in which they are to be read
-    /// @param session null where there is none
+    /// The partitions to read.
+    ///
+    /// @param sessionId the session id for the response, or 0 for a sessionless fetch
+    /// @param targets the partitions, in read order
+    /// @param session null for a sessionless fetch
     record Read(
             int sessionId, List<FetchTarget> targets, @Nullable FetchSession session, boolean full)
             implements FetchPlan {
-        /// True if the answer must name this partition.
+        /// Returns true if the response must include this partition.
         public boolean mustTell(FetchTarget target, FetchItem found, boolean hasRecords) {
             if (session == null) {
                 return true;
@@ -24,7 +27,8 @@ public sealed interface FetchPlan {
             return session.mustTell(target, found, hasRecords) || full;
         }
 
-        /// Who waits, if the fetch has to: the session, or else the connection.
+        /// Returns the owner of the fetch if it is delayed: the session if there is one, otherwise
+        /// the connection.
         public Object waiter(Object connection) {
             return session == null ? connection : session;
         }

@@ -9,9 +9,11 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.requests.FetchMetadata;
 
-/// The partitions that one consumer follows, and what it was told of them.
+/// One fetch session: the partitions that a consumer fetches, and the offsets last returned for
+/// each.
 ///
-/// A client has one request of a session under way; the monitor is for those that break this rule.
+/// A client has at most one request per session in flight. The methods are synchronized to guard
+/// against clients that violate this rule.
 public final class FetchSession {
     private final int id;
     private final boolean usesTopicIds;
@@ -42,7 +44,7 @@ public final class FetchSession {
         return lastUsedNanos;
     }
 
-    /// Checks the request's epoch and moves on to the next one.
+    /// Increments the session epoch if `requestEpoch` matches it. Returns false otherwise.
     synchronized boolean advance(int requestEpoch, long nowNanos) {
         if (requestEpoch != epoch) {
             return false;
@@ -52,7 +54,8 @@ public final class FetchSession {
         return true;
     }
 
-    /// Takes over what the request adds, changes and forgets; gives all that is to be read.
+    /// Applies the added, changed and forgotten partitions of the request. Returns all partitions
+    /// of the session.
     synchronized List<FetchTarget> update(FetchRequestData request) {
         for (var topic : request.topics()) {
             for (var asked : topic.partitions()) {
@@ -90,8 +93,8 @@ public final class FetchSession {
         }
     }
 
-    /// A partition that gave records goes to the end, so that one with many does not starve the
-    /// others.
+    /// Returns true if an incremental response must include the partition. A partition that
+    /// returned records moves to the end of the read order, so that it cannot starve the others.
     synchronized boolean mustTell(FetchTarget target, FetchItem found, boolean hasRecords) {
         if (hasRecords && targets.remove(target.key(), target)) {
             targets.put(target.key(), target);

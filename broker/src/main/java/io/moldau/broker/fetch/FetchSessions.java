@@ -12,7 +12,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 
-/// All fetch sessions of this node: a bounded number, of which the longest unused one makes room.
+/// The bounded cache of this node's fetch sessions. When it is full, sessions that have been idle
+/// for more than two minutes are evicted.
 public final class FetchSessions {
     private static final long EVICT_AFTER_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -20,13 +21,13 @@ public final class FetchSessions {
     private final int partitionsMax;
     private final Clock clock;
 
-    /// Partitions in all sessions.
+    /// The total number of partitions in all sessions.
     private final AtomicLong partitions = new AtomicLong();
 
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
 
-    /// @param sessionsMax `max.incremental.fetch.session.cache.slots`; 0 serves every fetch without
-    ///   a session
+    /// @param sessionsMax `max.incremental.fetch.session.cache.slots`; 0 makes every fetch
+    ///     sessionless
     public FetchSessions(int sessionsMax, Clock clock) {
         this(sessionsMax, Integer.MAX_VALUE, clock);
     }
@@ -38,9 +39,10 @@ public final class FetchSessions {
         this.clock = clock;
     }
 
-    /// Decides what a request asks for.
+    /// Resolves a request against its session, creating or closing the session as the request's
+    /// epoch specifies.
     ///
-    /// @param withTopicIds version 13 and above: topics are given by id
+    /// @param withTopicIds true for version 13 and later, which identify topics by id
     public FetchPlan plan(FetchRequestData request, short version, boolean withTopicIds) {
         if (version < 7 || request.sessionEpoch() == FetchMetadata.FINAL_EPOCH) {
             remove(request.sessionId());
@@ -54,7 +56,7 @@ public final class FetchSessions {
     }
 
     private static FetchPlan withoutSession(FetchRequestData request) {
-        // Of a partition that is named twice the last word counts, as in a session.
+        // If a partition is listed twice, the last entry wins, as it does in a session.
         var targets = new LinkedHashMap<FetchTarget.Key, FetchTarget>();
         for (var topic : request.topics()) {
             for (var asked : topic.partitions()) {

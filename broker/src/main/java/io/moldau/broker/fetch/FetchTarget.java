@@ -4,10 +4,11 @@ import io.moldau.broker.partition.FetchItem;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 
-/// One partition of a fetch, as the client last described it. In a session it outlives the request.
+/// The fetch parameters that the client last sent for one partition. In a session, it outlives the
+/// request.
 public final class FetchTarget {
-    /// @param topicId zero where the request names topics
-    /// @param topic empty where the request gives ids
+    /// @param topicId zero if the request identifies topics by name
+    /// @param topic empty if the request identifies topics by id
     record Key(Uuid topicId, String topic, int partition) {}
 
     private final Key key;
@@ -26,13 +27,13 @@ public final class FetchTarget {
     void update(FetchPartition asked) {
         fetchOffset = asked.fetchOffset();
         bytesMax = asked.partitionMaxBytes();
-        // Kafka takes any negative one for none here, and here alone.
+        // Kafka treats any negative epoch as absent, but only in Fetch.
         currentLeaderEpoch = Math.max(-1, asked.currentLeaderEpoch());
         lastFetchedEpoch = asked.lastFetchedEpoch();
     }
 
-    /// True if an incremental answer must name this partition; remembers what the client will know
-    /// by then.
+    /// Returns true if an incremental response must include this partition, and records the offsets
+    /// that the response returns.
     boolean isNews(FetchItem found, boolean hasRecords) {
         boolean moved =
                 found.highWatermark() != toldHighWatermark
@@ -41,7 +42,7 @@ public final class FetchTarget {
         toldLogStartOffset = found.logStartOffset();
         boolean failed = found.error().code() != 0;
         if (failed) {
-            // Told again and again until it is over.
+            // Include the partition in every response until the error clears.
             toldHighWatermark = -1;
         }
         return moved

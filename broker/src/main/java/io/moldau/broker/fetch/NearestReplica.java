@@ -3,20 +3,21 @@ package io.moldau.broker.fetch;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionImage;
 
-/// Which replica a consumer had better read from (KIP-392).
+/// Selects the preferred read replica for a consumer (KIP-392).
 @FunctionalInterface
 public interface NearestReplica {
-    /// The leader serves everyone.
+    /// Always selects the leader.
     NearestReplica LEADER = (_, _, _) -> -1;
 
-    /// One that is in sync and in the consumer's rack, when the leader is not.
+    /// Selects an in-sync replica in the consumer's rack, unless the leader is in that rack.
     NearestReplica SAME_RACK = NearestReplica::inRack;
 
-    /// @param rack `client.rack` of the consumer; empty when it says none
-    /// @return −1 for the leader
+    /// @param rack the consumer's `client.rack`, or empty if it is not set
+    /// @return the node id of the replica, or -1 for the leader
     int of(PartitionImage partition, ClusterImage image, String rack);
 
-    /// What `replica.selector.class` names: Kafka's own class for racks, or nothing.
+    /// Returns the selector for a value of `replica.selector.class`. Only Kafka's
+    /// `RackAwareReplicaSelector` is recognized.
     static NearestReplica named(String selectorClass) {
         return selectorClass.endsWith(".RackAwareReplicaSelector") ? SAME_RACK : LEADER;
     }

@@ -1,10 +1,10 @@
-/// Fetch sessions: what a consumer has asked for before, so that it need not ask again.
+/// Incremental fetch sessions: the session cache, session epochs, and the choice of partitions that
+/// an incremental response must include.
 ///
-/// What lives here: the sessions of KIP-227, their epochs, and which partitions an incremental
-/// answer must name. What it may touch: the request and response schema; no log and no socket. Who
-/// calls it: the Fetch handler, from any event loop.
+/// The package uses the request and response schema, but no log and no socket. The Fetch handler
+/// calls it from any event loop.
 ///
-/// Source: KIP-227 (incremental fetch), KIP-516 (topic ids).
+/// See KIP-227 (incremental fetch) and KIP-516 (topic ids).
 @NullMarked
 package io.moldau.broker.fetch;
 

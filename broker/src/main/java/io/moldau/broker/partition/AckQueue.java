@@ -6,11 +6,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Clients who wait until a partition has come to an offset: until their records are committed or
-/// flushed, or what they delete is gone everywhere. In the order of the offsets, so that a step
-/// forward looks at nobody in vain. Belongs to the partition's shard.
+/// Requests that wait for a partition to reach an offset, the counterpart of Kafka's purgatory. A
+/// produce waits until its records are committed or flushed, and DeleteRecords waits for the low
+/// watermark.
 ///
-/// @param <R> what they are told
+/// Entries are queued in offset order, so advancing the offset examines only the head of the queue.
+/// Confined to the partition's shard thread.
+///
+/// @param <R> the type of the result
 final class AckQueue<R> {
     private final Shard shard;
     private final Clock clock;
@@ -20,7 +23,7 @@ final class AckQueue<R> {
 
     private record Waiting<R>(long endOffset, long deadlineNanos, R result, Consumer<R> reply) {}
 
-    /// @param timedOut for those who have waited in vain
+    /// @param timedOut the result for requests that time out
     AckQueue(Shard shard, Clock clock, R timedOut) {
         this.shard = shard;
         this.clock = clock;
@@ -31,11 +34,11 @@ final class AckQueue<R> {
         return queue.isEmpty();
     }
 
-    /// For those who wait as long as it takes.
+    /// The timeout value for requests that wait indefinitely.
     static final int NO_TIMEOUT = Integer.MAX_VALUE;
 
-    /// Answers `reply` with `result` once the partition is at `endOffset`. A retry of an earlier
-    /// batch may ask for less than whoever came before it, and waits its turn.
+    /// Passes `result` to `reply` once the partition reaches `endOffset`. A retry of an earlier
+    /// batch may have a lower offset than the entries ahead of it, and still completes after them.
     void add(long endOffset, int timeoutMs, R result, Consumer<R> reply) {
         long deadline =
                 timeoutMs == NO_TIMEOUT
@@ -45,7 +48,7 @@ final class AckQueue<R> {
         setTimer(deadline);
     }
 
-    /// The partition has come to `offset`.
+    /// Completes the requests at the head of the queue that wait for `offset` or less.
     void advance(long offset) {
         var first = queue.peek();
         while (first != null && first.endOffset <= offset) {
@@ -55,15 +58,15 @@ final class AckQueue<R> {
         }
     }
 
-    /// Nobody's wait can end well any more.
+    /// Fails all waiting requests with `refusal`.
     void refuseAll(R refusal) {
         var refused = List.copyOf(queue);
         queue.clear();
         refused.forEach(waiting -> waiting.reply.accept(refusal));
     }
 
-    /// One timer for all: producers mostly allow the same time, so whoever came first is late
-    /// first.
+    /// Sets the single timer that all entries share. Producers mostly use the same timeout, so the
+    /// oldest entry usually expires first.
     private void setTimer(long deadlineNanos) {
         if (deadlineNanos < timerNanos) {
             timerNanos = deadlineNanos;

@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One produce over many partitions: split by shard, and joined when each has answered.
+/// The appends of one Produce request. The job is split by shard and completes when every partition
+/// has a result.
 public final class AppendJob {
     private static final Logger LOGGER = LoggerFactory.getLogger(AppendJob.class);
 
-    /// For a mistake of ours; the log has the details.
+    /// The result of an unexpected exception. The details are logged.
     private static final AppendResult FAILED =
-            Appends.refused(Errors.UNKNOWN_SERVER_ERROR, "the append failed, see the node's log");
+            Appends.refused(Errors.UNKNOWN_SERVER_ERROR, "the append failed unexpectedly; see the broker log for details");
 
     private final List<Item> items;
     private final boolean all;
@@ -29,19 +30,19 @@ public final class AppendJob {
     private final AtomicInteger itemsToAnswer;
     private @Nullable WorkTime time;
 
-    /// What one partition is to append, and what became of it. Written by the partition's shard,
-    /// read by whoever completes the job.
+    /// The records for one partition and the result of appending them. Written by the partition's
+    /// shard thread and read by the thread that completes the job.
     public static final class Item {
         private final Lookup lookup;
         private final ByteBuffer records;
         private AppendResult result;
         private long logStartOffset = -1;
 
-        /// Only the shard's.
+        /// Accessed only on the shard thread.
         private boolean answered;
 
-        /// @param records slice of the request's frame, which must stay alive until the job is
-        ///   complete
+        /// @param records a slice of the request's frame, which must not be released until the job
+        ///     completes
         public Item(Lookup lookup, ByteBuffer records) {
             this.lookup = lookup;
             this.records = records;
@@ -51,17 +52,18 @@ public final class AppendJob {
             return lookup;
         }
 
-        /// Whether the records claim to belong to a transaction; they may be damaged.
+        /// Returns true if the batch header has the transactional flag. The batch is not validated
+        /// yet and may be corrupt.
         public boolean isTransactional() {
             return Transactions.isTransactional(records);
         }
 
-        /// Who claims to have written them, where they are transactional.
+        /// Returns the producer id and epoch from the unvalidated header of a transactional batch.
         public ProducerEpoch producer() {
             return Transactions.producerOf(records);
         }
 
-        /// What the log said; null where the partition is not here.
+        /// Returns the result of the append, or null if this node does not serve the partition.
         public @Nullable AppendResult result() {
             return result;
         }
@@ -71,8 +73,8 @@ public final class AppendJob {
         }
     }
 
-    /// @param all whether each partition is to answer only when its records are committed
-    /// @param timeoutMs how long it may wait for that
+    /// @param all whether each partition completes only once its records are committed
+    /// @param timeoutMs the maximum time to wait for the commit
     public AppendJob(List<Item> items, boolean all, int timeoutMs) {
         this.items = items;
         this.all = all;
@@ -80,14 +82,15 @@ public final class AppendJob {
         this.itemsToAnswer = new AtomicInteger(items.size() + 1);
     }
 
-    /// Counts what the shards spend on it, for whoever wants to know.
+    /// Adds the time that the shard threads spend on this job to `counted`, if it is not null.
     public AppendJob countedBy(@Nullable WorkTime counted) {
         time = counted;
         return this;
     }
 
-    /// Hands every item to its shard, in the caller's order: two requests of one connection append
-    /// in the order in which they were sent. Completed by the last shard to answer.
+    /// Submits every item to its shard in call order, so that two requests of one connection are
+    /// appended in the order in which they were sent. The last shard to finish completes the
+    /// future.
     public CompletableFuture<List<Item>> start() {
         var byShard = new ShardGroups<Item>();
         for (var item : items) {
@@ -129,7 +132,8 @@ public final class AppendJob {
         WorkTime.end(time, begun);
     }
 
-    /// What comes after an append that threw is not waited for any more.
+    /// Records the first result of an item. A result that arrives after the append has thrown is
+    /// ignored.
     private void answer(Item item, Partition partition, AppendResult answer) {
         if (!item.answered) {
             item.answered = true;

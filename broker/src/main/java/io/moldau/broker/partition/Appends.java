@@ -15,13 +15,13 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What producers send to the partition that this node leads, and what they wait for before they
-/// are answered: that records are committed, or flushed. Belongs to the partition's shard.
+/// Appends produced records to a partition that this node leads, and delays each response until the
+/// records are committed or flushed, as required. Confined to the partition's shard thread.
 final class Appends {
     private static final AppendResult TIMED_OUT =
             refused(
                     Errors.REQUEST_TIMED_OUT,
-                    "the records were appended, and not in time by enough replicas");
+                    "the records were appended, but the in-sync replicas did not acknowledge them before the timeout");
 
     private final ReplicaContext context;
     private final Replica replica;
@@ -40,7 +40,7 @@ final class Appends {
         this.flushing = new AckQueue<>(context.shard(), context.clock(), TIMED_OUT);
     }
 
-    /// See [Partition#append]; this node leads.
+    /// See [Partition#append]. This node must be the leader.
     void append(ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {
         if (all && replica.view().isUnderMinIsr()) {
             reply.accept(tooFewReplicas(Errors.NOT_ENOUGH_REPLICAS));
@@ -58,7 +58,7 @@ final class Appends {
         answer(result, all, timeoutMs, reply);
     }
 
-    /// See [Partition#mark]; this node leads.
+    /// See [Partition#mark]. This node must be the leader.
     void mark(DecidedTransaction decided, Consumer<AppendResult> reply) {
         answer(guarded(() -> transactions.mark(decided)), true, AckQueue.NO_TIMEOUT, reply);
     }
@@ -74,7 +74,7 @@ final class Appends {
         }
     }
 
-    @SuppressWarnings("CatchingUnchecked") // An error leaves the log as much in doubt.
+    @SuppressWarnings("CatchingUnchecked") // An Error also leaves the log state unknown.
     private AppendResult guarded(Supplier<AppendResult> append) {
         try {
             return append.get();
@@ -83,7 +83,7 @@ final class Appends {
         } catch (RuntimeException | Error e) {
             return storageFailure(
                     keeper.survives(Tasks.asException(e))
-                            ? "the disk refused (%s): try again".formatted(e.getMessage())
+                            ? "the write to disk failed (%s); retry the request".formatted(e.getMessage())
                             : e.getMessage());
         }
     }
@@ -103,15 +103,15 @@ final class Appends {
         }
     }
 
-    /// From a client or another node.
+    /// Counts bytes that were appended by a client or replicated from the leader.
     void onBytesAppended(int bytes) {
         uncommittedBytes += bytes;
     }
 
-    /// What of the uncommitted bytes lies below `offset`, by the share of its records; they are
-    /// uncommitted no longer.
+    /// Estimates how many of the uncommitted bytes are below `offset`, in proportion to the number
+    /// of records, and subtracts them from the uncommitted bytes.
     ///
-    /// @param highWatermark up to where records were committed before
+    /// @param highWatermark the previous high watermark
     long commitBytes(long highWatermark, long offset) {
         long records = keeper.log().logEndOffset() - highWatermark;
         long passed = offset - highWatermark;
@@ -120,22 +120,22 @@ final class Appends {
         return bytes;
     }
 
-    /// Records below `offset` are committed.
+    /// Completes the appends that waited for the high watermark to reach `offset`.
     void onCommitted(long offset) {
         committing.advance(offset);
     }
 
-    /// Records below [LogKeeper#promisedEnd()] became durable.
+    /// Completes the appends that waited for a flush up to [LogKeeper#promisedEnd()].
     void onFlushed() {
         flushing.advance(keeper.promisedEnd());
     }
 
-    /// Nothing is left that could be committed.
+    /// Resets the uncommitted bytes, because a failed log has nothing left to commit.
     void onLogFailed() {
         uncommittedBytes = 0;
     }
 
-    /// Too few replicas are in sync for what was appended and is not committed.
+    /// Fails the appends that wait for a commit, because the partition is under min ISR.
     void refuseUncommitted() {
         if (!committing.isEmpty()) {
             committing.refuseAll(tooFewReplicas(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND));
@@ -151,7 +151,7 @@ final class Appends {
         var now = replica.view();
         return refused(
                 error,
-                "%s has %s replicas in sync, the effective min.insync.replicas is %s"
+                "%s has %s in-sync replicas, but the effective min.insync.replicas is %s"
                         .formatted(
                                 context.name(), now.image().isr().size(), now.effectiveMinIsr()));
     }

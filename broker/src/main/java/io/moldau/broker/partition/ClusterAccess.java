@@ -5,17 +5,17 @@ import io.grpc.ServerServiceDefinition;
 import io.moldau.broker.replication.ReplicaCores;
 import io.moldau.peer.PeerAddress;
 
-/// The other nodes, as replication reaches them. Any thread.
+/// Gives replication access to the other nodes. Thread-safe.
 public interface ClusterAccess {
-    /// Lets other nodes call this one. Nothing of it blocks.
+    /// Registers a gRPC service for other nodes to call. The service must not block.
     void serve(ServerServiceDefinition service);
 
     Channel channelTo(PeerAddress node);
 
-    /// Of this process's registration; -1 while it has none.
+    /// Returns the node epoch of this process's registration, or -1 if it has not registered yet.
     long nodeEpoch();
 
-    /// What leaders and followers are made by.
+    /// Returns the factory of the leader and follower state machines.
     default ReplicaCores cores() {
         return ReplicaCores.PRODUCTION;
     }

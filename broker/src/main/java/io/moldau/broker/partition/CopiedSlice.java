@@ -4,14 +4,14 @@ import io.moldau.log.segment.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/// A small slice whose bytes were read at once, so that it keeps no file open.
+/// A small slice that was copied to the heap, so that it holds no file open.
 ///
-/// @param bytes never written again
+/// @param bytes the copy, which is never modified
 record CopiedSlice(ByteBuffer bytes) implements FileSlice {
-    /// Answers copy records of fewer bytes anyway, and never ask for the file of these.
+    /// Responses copy slices up to this size anyway, and never call [#channel()] on them.
     static final int BYTES_MAX = 16 * 1024;
 
-    /// Reads `slice` and takes over the caller's reference to it.
+    /// Copies `slice` and releases the caller's reference to it.
     static FileSlice of(FileSlice slice) {
         try {
             var bytes = ByteBuffer.allocate(slice.length());
@@ -24,7 +24,7 @@ record CopiedSlice(ByteBuffer bytes) implements FileSlice {
 
     @Override
     public FileChannel channel() {
-        throw new UnsupportedOperationException("copied, and the file let go of");
+        throw new UnsupportedOperationException("a copied slice has no file channel");
     }
 
     @Override
@@ -46,11 +46,11 @@ record CopiedSlice(ByteBuffer bytes) implements FileSlice {
 
     @Override
     public void retain() {
-        // Nothing is held.
+        // A heap copy needs no reference count.
     }
 
     @Override
     public void release() {
-        // Nothing is held.
+        // A heap copy needs no reference count.
     }
 }

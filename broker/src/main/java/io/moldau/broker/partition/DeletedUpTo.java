@@ -2,9 +2,9 @@ package io.moldau.broker.partition;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/// What became of a deletion of a partition's oldest records.
+/// The result of DeleteRecords for one partition.
 ///
-/// @param logStartOffset first offset that is left; −1 with an error
+/// @param logStartOffset the new log start offset, or -1 on error
 public record DeletedUpTo(long logStartOffset, Errors error) {
     static DeletedUpTo refused(Errors error) {
         return new DeletedUpTo(-1, error);

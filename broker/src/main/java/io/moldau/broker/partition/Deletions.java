@@ -9,11 +9,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletions of a partition's oldest records that clients ask for. A client is answered once every
-/// replica in sync has forgotten the records, so that none of them comes back with the next leader.
-/// Belongs to the partition's shard.
-///
-/// Source: KIP-107.
+/// Handles DeleteRecords for one partition (KIP-107). The response is delayed until every replica
+/// in the ISR or ELR has advanced its log start offset, so that no deleted record reappears under
+/// the next leader. Confined to the partition's shard thread.
 public final class Deletions {
     private static final Logger LOGGER = LoggerFactory.getLogger(Deletions.class);
     private static final long UP_TO_HIGH_WATERMARK = -1;
@@ -30,8 +28,9 @@ public final class Deletions {
                         DeletedUpTo.refused(Errors.REQUEST_TIMED_OUT));
     }
 
-    /// Drops records below `offset`, or below the high watermark for −1, and tells `reply` when
-    /// that is so on every replica in sync. On the shard only.
+    /// Deletes the records below `offset`, or below the high watermark if `offset` is -1. Calls
+    /// `reply` once the low watermark has reached the new log start offset. Must run on the shard
+    /// thread.
     public void delete(long offset, int timeoutMs, Consumer<DeletedUpTo> reply) {
         var result = deleteHere(offset);
         if (result.error() != Errors.NONE || replica.lowWatermark() >= result.logStartOffset()) {
@@ -41,7 +40,7 @@ public final class Deletions {
         }
     }
 
-    @SuppressWarnings("CatchingUnchecked") // An error leaves the log as much in doubt.
+    @SuppressWarnings("CatchingUnchecked") // An Error also leaves the log state unknown.
     private DeletedUpTo deleteHere(long offset) {
         if (!replica.leads()) {
             return DeletedUpTo.refused(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -57,7 +56,7 @@ public final class Deletions {
             replica.onLogStart();
             return new DeletedUpTo(log.logStartOffset(), Errors.NONE);
         } catch (KafkaStorageException e) {
-            LOGGER.atDebug().addKeyValue("partition", replica).setCause(e).log("not deleted");
+            LOGGER.atDebug().addKeyValue("partition", replica).setCause(e).log("record deletion failed");
             return DeletedUpTo.refused(Errors.KAFKA_STORAGE_ERROR);
         } catch (RuntimeException | Error e) {
             replica.keeper().fail(Tasks.asException(e));
@@ -65,14 +64,15 @@ public final class Deletions {
         }
     }
 
-    /// A follower has forgotten records, or need not any more.
+    /// Rechecks the low watermark after a follower has advanced its log start offset or has left
+    /// the ISR or ELR.
     void onFollowers() {
         if (!waiting.isEmpty()) {
             waiting.advance(replica.lowWatermark());
         }
     }
 
-    /// This node cannot say any more when they are gone.
+    /// Fails all delayed deletions, because this node can no longer confirm them.
     void refuse(Errors error) {
         waiting.refuseAll(DeletedUpTo.refused(error));
     }

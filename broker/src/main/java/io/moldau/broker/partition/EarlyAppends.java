@@ -10,14 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Appends to a replica that does not lead, and may be about to.
+/// Holds appends to a replica that is not the leader but may be about to become it.
 ///
-/// When leaders change, each node learns of it when it applies the metadata, and a client may have
-/// been told by one that is ahead. Turned away it would look elsewhere, and come back after a tenth
-/// of a second at best; so it waits here until this node has learned it too. Belongs to the
-/// partition's shard.
+/// Each node learns of a leader change when it applies the metadata, so a client may have learned
+/// the new leader from a node that is ahead of this one. A rejected client would look up the leader
+/// again and retry after 100 ms at best. The append therefore waits briefly for this node to apply
+/// the change. Confined to the partition's shard thread.
 final class EarlyAppends {
-    /// For so long after this node led, whoever comes has more likely not heard of the change.
+    /// For this long after the node loses leadership, appends are not held, because the client more
+    /// likely has stale metadata.
     private static final long FORMER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReplicaContext context;
@@ -30,19 +31,22 @@ final class EarlyAppends {
     private record Early(
             ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {}
 
-    /// Where those who waited are appended.
+    /// Performs the appends that were held.
     interface Target {
         void append(ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply);
     }
 
-    /// @param refusal for those who waited in vain
+    /// @param refusal supplies the result for appends that time out
     EarlyAppends(ReplicaContext context, Replica replica, Supplier<AppendResult> refusal) {
         this.context = context;
         this.replica = replica;
         this.refusal = refusal;
     }
 
-    /// @return false if there is nothing to wait for
+    /// Holds the append until this node becomes the leader or the wait times out.
+    ///
+    /// @return false if the append was not held, because this node is not expected to become the
+    ///     leader
     boolean take(ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {
         if (!replica.mayLeadSoon() || hasLedJustNow()) {
             return false;
@@ -61,20 +65,20 @@ final class EarlyAppends {
         return hasLed && context.nowNanos() - ledUntilNanos < FORMER_NANOS;
     }
 
-    @SuppressWarnings("ReferenceEquality") // Those who came later have a time-out of their own.
+    @SuppressWarnings("ReferenceEquality") // A newer list has its own timer.
     private void giveUp(List<Early> late) {
         if (waiting == late) {
             refuseAll(refusal.get());
         }
     }
 
-    /// Another node leads.
+    /// Records that this node has just lost leadership.
     void ledUntilNow() {
         hasLed = true;
         ledUntilNanos = context.nowNanos();
     }
 
-    /// This node leads: all that waits is appended, in the order in which it came.
+    /// Performs all held appends in arrival order. This node must be the leader.
     void letIn(Target target) {
         for (var early : taken()) {
             target.append(early.records(), early.all(), early.timeoutMs(), early.reply());

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.TopicPartition;
 
-/// Readers who know of a newer leader epoch than this node does: they wait, for as long as
-/// [EarlyAppends] do, until the metadata has come here too.
+/// Holds fetches that carry a newer leader epoch than this node has applied, until the metadata
+/// arrives. The timeout is the same as for [EarlyAppends].
 final class EarlyReads {
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
 
@@ -19,9 +19,10 @@ final class EarlyReads {
         }
     }
 
-    /// Completes when an image that was looked at knows the epoch, or after a while.
+    /// Returns a future that completes with true once an image passed to [#look] has the epoch, or
+    /// with false on timeout.
     ///
-    /// @param shard whose time it is
+    /// @param shard the shard that runs the timer
     CompletableFuture<Boolean> await(
             TopicPartition name, int leaderEpoch, long patienceMs, Shard shard) {
         var reader = new Waiting(name, leaderEpoch, new CompletableFuture<>());

@@ -9,11 +9,12 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// One partition of one fetch: what is asked of it, and what was found.
+/// The parameters and the result of a fetch for one partition.
 ///
-/// Written by the partition's shard, read by whoever completes the fetch afterwards.
+/// Written by the partition's shard thread and read afterwards by the thread that completes the
+/// fetch.
 public final class FetchItem {
-    /// What the leader knows of the other replicas.
+    /// Reports whether another replica can serve an offset, according to the leader.
     @FunctionalInterface
     interface OtherReplicas {
         boolean have(int node, long offset);
@@ -36,17 +37,17 @@ public final class FetchItem {
     private long lastStableOffset = -1;
     private List<AbortedTransaction> aborted = List.of();
     private long withheldBytes;
-    private int room; // For bytes that are yet to come.
+    private int room; // The bytes that can still be added.
     private long logStartOffset = -1;
     private int preferredReplica = -1;
     private int divergingEpoch = -1;
     private long divergingEndOffset = -1;
     private @Nullable FileSlice slice;
 
-    /// @param bytesMax of records to return from this partition; only a batch that begins the whole
-    ///   answer may exceed it
-    /// @param lastFetchedEpoch epoch of the record before `fetchOffset`, to find a truncation; −1
-    ///   for none
+    /// @param bytesMax the maximum record bytes from this partition; only the first batch of the
+    ///     whole response may exceed it
+    /// @param lastFetchedEpoch the epoch of the record before `fetchOffset`, used to detect
+    ///     truncation, or -1 if absent
     public FetchItem(
             @Nullable Partition partition, long fetchOffset, int bytesMax, int lastFetchedEpoch) {
         this.partition = partition;
@@ -55,7 +56,8 @@ public final class FetchItem {
         this.lastFetchedEpoch = lastFetchedEpoch;
     }
 
-    /// An item that cannot be served here; no shard is asked.
+    /// Returns a failed item for a partition that this node cannot serve. It is not submitted to a
+    /// shard.
     public static FetchItem notHere(Lookup.NotHere notHere) {
         var item = new FetchItem(null, -1, 0, -1);
         item.error = notHere.error();
@@ -64,7 +66,7 @@ public final class FetchItem {
         return item;
     }
 
-    /// The client may not read it.
+    /// Returns a failed item for a topic that the client is not authorized to read.
     public static FetchItem denied() {
         return notHere(Lookup.NotHere.because(Errors.TOPIC_AUTHORIZATION_FAILED));
     }
@@ -73,13 +75,13 @@ public final class FetchItem {
         return partition;
     }
 
-    /// Any replica in sync will do, not the leader alone (KIP-392).
+    /// Allows a follower to serve the fetch (KIP-392).
     public FetchItem fromAnyReplica() {
         anyReplica = true;
         return this;
     }
 
-    /// Nothing is wanted of transactions that are not committed.
+    /// Sets the isolation level to `read_committed`.
     public FetchItem committedOnly() {
         committedOnly = true;
         return this;
@@ -89,8 +91,9 @@ public final class FetchItem {
         return committedOnly;
     }
 
-    /// `bytes` more are there, of which those below `stableOffset` are of ended transactions.
-    /// Returns how many more this item can read.
+    /// Accounts for `bytes` newly committed bytes, and returns how many more bytes this item can
+    /// read. With `read_committed`, bytes are withheld until `stableOffset`, the last stable
+    /// offset, advances.
     int arrived(int bytes, long stableOffset) {
         long all = withheldBytes + bytes;
         boolean readable = !committedOnly || stableOffset > Math.max(fetchOffset, lastStableOffset);
@@ -100,18 +103,19 @@ public final class FetchItem {
         return more;
     }
 
-    /// Whether records that are yet to come could add to what was found.
+    /// Returns true if future records could add to the result.
     boolean canGrow() {
         return !isUrgent() && room > 0;
     }
 
-    /// What there is to read is to be read at that node: it is nearer to the reader, and in sync.
+    /// Sets the in-sync replica that is closer to the consumer. The consumer is redirected to it if
+    /// it has the fetch offset.
     public FetchItem nearerAt(int nodeId) {
         nearerNode = nodeId;
         return this;
     }
 
-    /// Where to read instead; −1 for here.
+    /// Returns the preferred read replica, or -1 if the consumer should stay on this node.
     public int preferredReplica() {
         return preferredReplica;
     }
@@ -120,13 +124,16 @@ public final class FetchItem {
         return anyReplica;
     }
 
-    /// What lies outside of a follower's log is not out of range: the follower may be behind, or
-    /// have cut damage off while its reader, who takes it for the leader still, was waiting. An
-    /// `OFFSET_OUT_OF_RANGE` would make that reader begin anew; the other error sends it to the
-    /// leader, which knows. Kafka's followers judge by their own log (KIP-392).
+    /// Reads from the log and stores the result in this item.
     ///
-    /// @param follows whether this replica may not have heard yet of all that is committed
-    /// @param others whether a node has what is at an offset
+    /// An offset outside a follower's log is not reported as out of range. The follower may be
+    /// lagging, or it may have truncated corrupt records while a fetch was delayed whose client
+    /// still takes it for the leader. `OFFSET_OUT_OF_RANGE` would make that consumer reset its
+    /// offset, whereas `OFFSET_NOT_AVAILABLE` sends it to the leader, which is authoritative.
+    /// Kafka's followers check the range against their own log (KIP-392).
+    ///
+    /// @param follows whether this replica is a follower, whose high watermark may be stale
+    /// @param others reports whether another replica can serve an offset
     void readFrom(
             PartitionLog log,
             long highWatermark,
@@ -158,7 +165,7 @@ public final class FetchItem {
         }
         lastStableOffset = committedOnly ? log.lastStableOffset(highWatermark) : highWatermark;
         try {
-            // Who wants less than nothing does not even get the one batch that may exceed a limit.
+            // With a negative limit, not even the one batch that may exceed the limit is returned.
             var read =
                     log.read(fetchOffset, lastStableOffset, Math.max(0, bytesMax), bytesMax >= 0);
             aborted =
@@ -178,7 +185,8 @@ public final class FetchItem {
         lastStableOffset = -1;
     }
 
-    /// From now on a small slice is copied. Called before any shard is asked.
+    /// Makes this item copy small slices instead of holding their files open. Must be called before
+    /// the item is submitted to a shard.
     void keepNoFile() {
         keepsFile = false;
     }
@@ -188,10 +196,11 @@ public final class FetchItem {
         return copies ? CopiedSlice.of(read) : read;
     }
 
-    /// KIP-595: a reader whose last epoch ended earlier here has records that were truncated.
+    /// Checks for divergence (KIP-595). If the consumer's last fetched epoch ends before its fetch
+    /// offset in this log, the consumer has read records that were truncated.
     private boolean diverges(PartitionLog log) {
         var end = log.visibleEndFor(lastFetchedEpoch, leaderEpoch);
-        if (end.epoch() < 0) { // Later than any here.
+        if (end.epoch() < 0) { // The epoch is newer than any in this log.
             outOfRange();
             return true;
         }
@@ -203,15 +212,16 @@ public final class FetchItem {
         return true;
     }
 
-    /// True if the reader's offset is outside of a log that another node may lead by now.
+    /// Returns true if the fetch offset is out of range in a replicated partition, which may have
+    /// another leader by now.
     public boolean isRangeInDoubt() {
         return error == Errors.OFFSET_OUT_OF_RANGE && partition.leadership().replicas().size() > 1;
     }
 
-    /// Has the reader look for the leader again, unless this node still leads in the leader epoch
-    /// in which it found the offset out of range.
+    /// Replaces the out-of-range error with `NOT_LEADER_OR_FOLLOWER`, unless this node is still the
+    /// leader in the epoch in which it read the log.
     ///
-    /// @param isNewest whether [Partition#leadership] is known to be
+    /// @param isNewest whether [Partition#leadership] is known to be up to date
     public void settleRange(boolean isNewest) {
         var newest = partition.leadership();
         if (!isNewest || newest.leaderEpoch() != leaderEpoch) {
@@ -230,7 +240,7 @@ public final class FetchItem {
         this.logStartOffset = -1;
     }
 
-    /// True for what is answered at once however few bytes there are.
+    /// Returns true if the result must be returned immediately, regardless of its size.
     boolean isUrgent() {
         return error != Errors.NONE || divergingEpoch >= 0 || preferredReplica >= 0;
     }
@@ -265,13 +275,14 @@ public final class FetchItem {
         return highWatermark;
     }
 
-    /// The high watermark where all is wanted: what the last stable offset is, costs a look at the
-    /// producers.
+    /// Returns the last stable offset. For `read_uncommitted` it returns the high watermark
+    /// instead, which avoids a lookup in the producer state.
     public long lastStableOffset() {
         return lastStableOffset;
     }
 
-    /// Which of the records found are of aborted transactions; some may begin behind them.
+    /// Returns the aborted transactions for the records that were read. Some of them may start
+    /// after those records.
     public List<AbortedTransaction> aborted() {
         return aborted;
     }
@@ -288,14 +299,14 @@ public final class FetchItem {
         return divergingEndOffset;
     }
 
-    /// The records found that an answer has room for: all, or their beginning with at least one
-    /// whole batch, or null. The caller takes them over and releases them.
+    /// Returns the records that fit into the response: all of them, a prefix with at least one
+    /// whole batch, or null. The caller must release the slice.
     ///
-    /// A reader that gets the beginning of a batch and nothing else cannot go on. So only the first
-    /// records of an answer may exceed a limit, by one batch, and who finds no room has to ask
-    /// again.
+    /// A consumer that receives only a partial batch cannot make progress. Therefore only the first
+    /// records of a response may exceed a limit, by one batch, and a partition whose first batch
+    /// does not fit returns nothing and must be fetched again.
     ///
-    /// @param isFirst whether the answer has no records yet
+    /// @param isFirst whether the response has no records yet
     public @Nullable FileSlice takeSlice(int bytesLeft, boolean isFirst) {
         var found = slice;
         slice = null;
@@ -313,7 +324,7 @@ public final class FetchItem {
         return taken;
     }
 
-    /// The fetch is over.
+    /// Records the completed fetch in the topic's metrics.
     void count() {
         if (partition != null) {
             partition

@@ -12,17 +12,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One fetch over many partitions: split by shard, joined, and parked while there is too little to
-/// return.
+/// The reads of one Fetch request. The job is split by shard, and is delayed while it has fewer
+/// than the minimum bytes to return.
 ///
-/// A first pass reads every item and leaves a waiter where more may come. If the bytes found do not
-/// suffice, the job sleeps until enough has been appended or its time is up, and then reads again
-/// what changed.
+/// The first pass reads every item and registers a waiter with each partition that may provide
+/// more. If the result is too small, the job is parked until enough bytes are committed or the
+/// maximum wait time expires. It then reads the changed partitions again.
 public final class FetchJob implements FetchWaiter {
     private static final Logger LOGGER = LoggerFactory.getLogger(FetchJob.class);
 
-    /// A fetch of more partitions lets go of each file at once. Otherwise one client that reads
-    /// hundreds of partitions would hold hundreds of descriptors, and the process has only so many.
+    /// A fetch of more partitions than this copies small slices and releases their files
+    /// immediately. Otherwise a client that reads hundreds of partitions would hold hundreds of
+    /// file descriptors.
     private static final int FILES_MAX = 16;
 
     private enum Phase {
@@ -32,7 +33,7 @@ public final class FetchJob implements FetchWaiter {
         DONE
     }
 
-    /// Runs a task later, and gives the means to cancel it.
+    /// Schedules a task and returns an action that cancels it.
     @FunctionalInterface
     public interface Alarm {
         Runnable after(long delayMs, Runnable task);
@@ -50,9 +51,9 @@ public final class FetchJob implements FetchWaiter {
     private volatile Runnable cancelAlarm = () -> {};
     private @Nullable WorkTime time;
 
-    /// @param minBytes fewer are returned only when `maxWaitMs` have passed
-    /// @param maxWaitMs 0 to answer at once
-    /// @param owner the connection or session; its next fetch takes this one's place
+    /// @param minBytes the minimum bytes to return before `maxWaitMs` expires
+    /// @param maxWaitMs the maximum delay, or 0 to respond immediately
+    /// @param owner the connection or session; its next fetch replaces this one
     public FetchJob(
             List<FetchItem> items, int minBytes, long maxWaitMs, Object owner, Alarm alarm) {
         this.items = items;
@@ -65,20 +66,20 @@ public final class FetchJob implements FetchWaiter {
         }
     }
 
-    /// Counts what the shards spend on it, for whoever wants to know.
+    /// Adds the time that the shard threads spend on this job to `counted`, if it is not null.
     public FetchJob countedBy(@Nullable WorkTime counted) {
         time = counted;
         return this;
     }
 
-    /// Starts the fetch; the result is the items, filled in, completed by some shard or by the
-    /// alarm's thread.
+    /// Starts the fetch. A shard thread or the timer thread completes the future with the items,
+    /// which then hold their results.
     public CompletableFuture<List<FetchItem>> start() {
         read(items, maxWaitMs > 0 && minBytes > 0);
         return result;
     }
 
-    /// Ends a parked fetch whose client is gone.
+    /// Completes a parked fetch whose client has disconnected.
     public void cancel() {
         wake();
     }

@@ -1,16 +1,18 @@
 package io.moldau.broker.partition;
 
-/// Someone who waits for new records of a partition. Called on the partition's shard.
+/// A delayed fetch that waits for new records in a partition. Called on the partition's shard
+/// thread.
 interface FetchWaiter {
-    /// `bytes` more can be read from the partition that `item` names.
+    /// Signals that `bytes` more bytes can be read from the partition of `item`.
     void onReadable(FetchItem item, int bytes);
 
-    /// Whether more records of what `item` names would matter.
+    /// Returns true if more records in the partition of `item` could help to complete the fetch.
     boolean wantsMore(FetchItem item);
 
-    /// True once nothing is waited for any more; the partition then forgets the waiter.
+    /// Returns true once the fetch has completed. The partition then removes the waiter.
     boolean isDone();
 
-    /// Who waits, across requests: a waiter replaces the last one of the same owner.
+    /// Returns the connection or session of the fetch. A waiter replaces the previous waiter with
+    /// the same owner.
     Object owner();
 }

@@ -3,13 +3,13 @@ package io.moldau.broker.partition;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The fetches that wait for more of one partition. Belongs to the partition's shard.
+/// The delayed fetches of one partition. Confined to the partition's shard thread.
 final class FetchWaiters {
     private List<Waiting> waiting = List.of();
 
     private record Waiting(FetchWaiter waiter, FetchItem item) {}
 
-    /// Takes the place of an earlier one of the same owner.
+    /// Adds a waiter, replacing any previous waiter with the same owner.
     void add(FetchWaiter waiter, FetchItem item) {
         if (waiting.isEmpty()) {
             waiting = new ArrayList<>(2);
@@ -23,7 +23,7 @@ final class FetchWaiters {
         return waiting.isEmpty();
     }
 
-    /// Whether somebody waits who wants committed transactions only.
+    /// Returns true if any delayed fetch uses `read_committed`.
     boolean anyCommittedOnly() {
         for (var entry : waiting) {
             if (entry.item().isCommittedOnly()) {
@@ -33,8 +33,8 @@ final class FetchWaiters {
         return false;
     }
 
-    /// `bytes` more can be read, by those who want committed transactions only up to
-    /// `stableOffset`.
+    /// Notifies the waiters that `bytes` more bytes are readable. Fetches with `read_committed` can
+    /// read only up to `stableOffset`.
     void tell(int bytes, long stableOffset) {
         if (!waiting.isEmpty()) {
             waiting.removeIf(entry -> entry.waiter().isDone());
@@ -47,14 +47,13 @@ final class FetchWaiters {
         }
     }
 
-    /// Whatever they wait for, they are to look again now.
+    /// Makes all delayed fetches read again immediately, regardless of their minimum bytes.
     void wakeAll() {
         var woken = waiting;
         waiting = List.of();
         woken.forEach(entry -> entry.waiter().onReadable(entry.item(), Integer.MAX_VALUE));
     }
 
-    /// Forgets those that were answered meanwhile.
     void forgetDone() {
         if (!waiting.isEmpty()) {
             waiting.removeIf(entry -> entry.waiter().isDone());

@@ -12,15 +12,15 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out how far groups are behind. The record that a group has yet to read is looked up in the
-/// log, and remembered while the group does not move: those who sleep cost nothing.
+/// Computes the lag of consumer groups. A group's first unread record is looked up in the log and
+/// cached until its committed offset changes, so idle groups cost nothing.
 ///
-/// What is asked for the first time may have to open a log, and after a start that is so for all of
-/// them. Nobody waits for thousands: what takes too long is told the next time.
+/// A first lookup may have to open a log, and after a restart that applies to all partitions. First
+/// lookups therefore have a time budget, and those that exceed it are left for the next call.
 ///
-/// May be read by several at a time.
+/// Thread-safe.
 public final class GroupLags {
-    /// Looked up in one go, before the shard sees to its clients again.
+    /// The number of lookups per shard task. The shard serves clients between these tasks.
     private static final int AT_A_TIME = 64;
 
     private static final long FIRST_LOOKS_MS = 300;
@@ -29,10 +29,11 @@ public final class GroupLags {
     private final CommittedOffsets offsets;
     private final long firstLooksNanos;
 
-    /// By group and partition: numbered names of both would collide in one map.
+    /// The previous results by group and partition. A single map with a combined key would have
+    /// many hash collisions, because both kinds of names are often numbered.
     private volatile Map<String, Map<TopicPartition, GroupLag>> last = Map.of();
 
-    /// @param before what was found out the last time
+    /// @param before the previous result, if any
     private record Reader(
             String group, Partition partition, long committed, @Nullable GroupLag before) {}
 
@@ -40,15 +41,15 @@ public final class GroupLags {
         this(partitions, offsets, FIRST_LOOKS_MS);
     }
 
-    /// @param firstLooksMs after which a shard looks at nothing for the first time; a few it always
-    ///   does
+    /// @param firstLooksMs the time after which a shard skips first lookups; it always performs
+    ///     [#AT_A_TIME] of them
     GroupLags(Partitions partitions, CommittedOffsets offsets, long firstLooksMs) {
         this.partitions = partitions;
         this.offsets = offsets;
         this.firstLooksNanos = TimeUnit.MILLISECONDS.toNanos(firstLooksMs);
     }
 
-    /// What one shard finds out, a few groups at a time.
+    /// The lookups on one shard, performed in batches.
     private final class Look {
         private final Shard shard;
         private final List<Reader> readers;
@@ -90,7 +91,7 @@ public final class GroupLags {
         }
     }
 
-    /// Of all groups, on all partitions that this node leads. Their logs are opened for it.
+    /// Returns the lag of all groups on all partitions that this node leads. Opens logs as needed.
     public CompletableFuture<List<GroupLag>> read() {
         var parts = readers().all().stream().map(group -> new Look(group).all()).toList();
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
@@ -127,7 +128,8 @@ public final class GroupLags {
         last = found;
     }
 
-    /// Null while it cannot be told: a new leader learns first what was committed before it.
+    /// Returns null while the lag is unknown, for example until a new leader's high watermark has
+    /// caught up with what earlier leaders committed.
     private static @Nullable GroupLag of(Reader reader, long nowMs) {
         var partition = reader.partition;
         return partition.knowsItsHighWatermark() && !partition.awaitsRecovery()
@@ -152,7 +154,8 @@ public final class GroupLags {
                 nowMs);
     }
 
-    /// Whether the record that was the next one still is. Compaction may take any away.
+    /// Returns true if the cached first unread record is still the first. Compaction can remove any
+    /// record, so this is false for compacted topics.
     private static boolean stillHolds(Reader reader, PartitionLog log, long highWatermark) {
         var before = reader.before;
         return before != null

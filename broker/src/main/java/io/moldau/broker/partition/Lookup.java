@@ -2,16 +2,17 @@ package io.moldau.broker.partition;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/// Where a partition was looked for, and what was found.
+/// The result of looking up a partition for a client request.
 public sealed interface Lookup {
-    /// This node leads it.
+    /// This node can serve the partition.
     record Found(Partition partition) implements Lookup {}
 
-    /// This node cannot serve it. With `NOT_LEADER_OR_FOLLOWER` and the fencing errors, the leader
-    /// as this node knows it is given, so that the client can go there at once (KIP-951).
+    /// This node cannot serve the partition. With `NOT_LEADER_OR_FOLLOWER` and
+    /// `FENCED_LEADER_EPOCH`, the result includes the current leader known to this node, so that
+    /// the client can retry there immediately (KIP-951).
     ///
-    /// @param leaderId −1 when unknown
-    /// @param leaderEpoch −1 when unknown
+    /// @param leaderId -1 if unknown
+    /// @param leaderEpoch -1 if unknown
     record NotHere(Errors error, int leaderId, int leaderEpoch) implements Lookup {
         static NotHere because(Errors error) {
             return new NotHere(error, -1, -1);

@@ -31,11 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One partition of which this node keeps a replica.
+/// A partition that has a replica on this node.
 ///
-/// It lives on one shard: all but the identity and the leadership is touched by that shard's thread
-/// alone. Its log is opened at the first use, so that ten thousand idle partitions cost ten
-/// thousand small objects and nothing more.
+/// All state except the identity and the leadership is confined to one shard thread. The log is
+/// opened on first use, so an idle partition costs only a few small objects.
 public final class Partition implements ManagedLog {
     private static final Logger LOGGER = LoggerFactory.getLogger(Partition.class);
     private final ReplicaContext context;
@@ -80,28 +79,29 @@ public final class Partition implements ManagedLog {
         return context.shard();
     }
 
-    /// What this node has of the partition. On the shard only.
+    /// Returns the local replica. Must run on the shard thread.
     public Replica replica() {
         return replica;
     }
 
-    /// Where what clients write and read here is counted. Any thread.
+    /// Returns the topic's produce and fetch counters. May be called from any thread.
     TopicTraffic traffic() {
         return traffic;
     }
 
-    /// Leader, epochs and replicas as the metadata last said. Any thread.
+    /// Returns the leader, epochs and replicas from the latest metadata. May be called from any
+    /// thread.
     public PartitionImage leadership() {
         return replica.view().image();
     }
 
-    /// Whether its log cannot be used now. Any thread.
+    /// Returns true if the log has failed and was not reopened yet. May be called from any thread.
     public boolean isOffline() {
         return replica.keeper().hasFailed();
     }
 
-    /// The metadata changed. Any thread; the partition follows on its shard, before whatever is
-    /// asked of it from now on.
+    /// Applies new metadata. May be called from any thread. The shard applies the change before any
+    /// operation that is submitted after this call.
     void follow(PartitionView next) {
         replica.onNews(next);
         if (!awaitsRecovery()) {
@@ -109,12 +109,12 @@ public final class Partition implements ManagedLog {
         }
     }
 
-    /// Any thread.
+    /// May be called from any thread.
     boolean awaitsRecovery() {
         return store.recovery().awaits(name());
     }
 
-    /// It follows what the metadata says by now.
+    /// Applies the latest metadata, which was deferred during recovery.
     @Override
     public void onRecovered() {
         shard().offer(() -> {
@@ -123,9 +123,9 @@ public final class Partition implements ManagedLog {
         });
     }
 
-    /// The log, opened and recovered if it was not. On the shard only.
+    /// Returns the log, opening and recovering it if necessary. Must run on the shard thread.
     ///
-    /// @throws KafkaStorageException the log cannot be opened, or failed a moment ago
+    /// @throws KafkaStorageException if the log cannot be opened or has failed recently
     public PartitionLog log() {
         return replica.keeper().log();
     }
@@ -135,30 +135,31 @@ public final class Partition implements ManagedLog {
         return replica.keeper().isOpen() ? log() : null;
     }
 
-    /// First offset that is left; −1 while the log cannot be read. On the shard only.
+    /// Returns the log start offset, or -1 while the log is not open. Must run on the shard thread.
     long logStartOffset() {
         return replica.keeper().logStartOffset();
     }
 
-    /// Records below this offset are committed and may be read. On the shard only.
+    /// Returns the offset below which records are committed and readable. Must run on the shard
+    /// thread.
     @Override
     public long highWatermark() {
         return replica.highWatermark();
     }
 
-    /// Whether the leader can tell where the log ends for consumers: a new one must learn first
-    /// what was committed before it. On the shard only.
+    /// Returns true if the high watermark may be reported to consumers. A new leader must first
+    /// catch up with what earlier leaders committed. Must run on the shard thread.
     public boolean knowsItsHighWatermark() {
         return replica.knowsItsHighWatermark();
     }
 
-    /// Appends what one producer sent and tells `reply` what became of it: at once, or after what
-    /// the producer and the topic ask for: the flush of `flush.messages`, and with `all` that
-    /// enough other replicas have it. On the shard only.
+    /// Appends a producer's batch and passes the result to `reply`. The result is delayed until the
+    /// flush that `flush.messages` requires and, if `all` is set, until the records are committed.
+    /// Must run on the shard thread.
     ///
-    /// @param records one record batch; offset and leader epoch are stamped in place
+    /// @param records one record batch; its base offset and leader epoch are overwritten in place
     /// @param all whether to wait until the records are committed
-    /// @param timeoutMs how long to wait for that
+    /// @param timeoutMs the maximum time to wait for the commit
     public void append(
             ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {
         if (!replica.leads()) {
@@ -170,8 +171,8 @@ public final class Partition implements ManagedLog {
         appends.append(records, all, timeoutMs, reply);
     }
 
-    /// Ends a transaction here: writes its marker if it is missing, and tells `reply` when it is
-    /// committed, or that it cannot be now. On the shard only.
+    /// Writes the marker of a transaction if it is missing. Calls `reply` once the marker is
+    /// committed, or with an error if it cannot be committed now. Must run on the shard thread.
     public void mark(DecidedTransaction decided, Consumer<AppendResult> reply) {
         if (replica.leads()) {
             appends.mark(decided, reply);
@@ -180,16 +181,16 @@ public final class Partition implements ManagedLog {
         }
     }
 
-    /// Ends the transactions that are open in the log and unknown to the metadata; see
-    /// [Transactions#endOrphans]. Does not open the log. On the shard only.
+    /// Ends the transactions that are open in the log but absent from the metadata; see
+    /// [Transactions#endOrphans]. Does not open the log. Must run on the shard thread.
     public void endOrphanedTransactions() {
         if (replica.leads() && replica.keeper().isOpen()) {
             var _ = ask(_ -> transactions.endOrphans(), 0);
         }
     }
 
-    /// Whether this node leads and the log has an open transaction of `producer`. On the shard
-    /// only.
+    /// Returns true if this node is the leader and the log has an open transaction of `producer`.
+    /// Must run on the shard thread.
     public boolean hasOpenTransaction(ProducerEpoch producer) {
         return replica.leads()
                 && !awaitsRecovery()
@@ -200,9 +201,10 @@ public final class Partition implements ManagedLog {
                         false);
     }
 
-    /// Reads for one item of a fetch; what was found is left in the item. On the shard only.
+    /// Reads one item of a fetch and stores the result in the item. Must run on the shard thread.
     ///
-    /// @param waiter told when more arrives, if the item found less than it asked for; may be null
+    /// @param waiter if not null, is notified of new records when the item has less data than
+    ///     requested
     void read(FetchItem item, @Nullable FetchWaiter waiter) {
         boolean serves = replica.leads() || (item.anyReplica() && replica.follows());
         if (!serves) {
@@ -213,11 +215,12 @@ public final class Partition implements ManagedLog {
             item.readFrom(
                     log(), highWatermark(), leadership(), !replica.leads(), replica::mayReadAt);
         } catch (KafkaStorageException e) {
-            LOGGER.atDebug().addKeyValue("partition", this).setCause(e).log("fetch refused");
+            LOGGER.atDebug().addKeyValue("partition", this).setCause(e).log("fetch failed: log is unavailable");
             item.refuse(Errors.KAFKA_STORAGE_ERROR, leadership());
         } catch (RuntimeException e) {
             replica.keeper().survivesQuestion(e);
-            // Where nobody else has the records, who reads must know that waiting does not help.
+            // If no other replica has the records, the consumer must learn that retrying will not
+            // help.
             boolean forGood = e instanceof DamagedLogException && replica.leads();
             item.refuse(
                     forGood ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR, leadership());
@@ -227,7 +230,7 @@ public final class Partition implements ManagedLog {
         }
     }
 
-    /// Of its oldest records. On the shard only.
+    /// Returns the handler of DeleteRecords. Must run on the shard thread.
     public Deletions deletions() {
         return deletions;
     }
@@ -237,7 +240,7 @@ public final class Partition implements ManagedLog {
         try {
             return question.apply(log());
         } catch (KafkaStorageException e) {
-            LOGGER.atDebug().addKeyValue("partition", this).setCause(e).log("question refused");
+            LOGGER.atDebug().addKeyValue("partition", this).setCause(e).log("log query failed: log is unavailable");
             return onFailure;
         } catch (RuntimeException e) {
             replica.keeper().survivesQuestion(e);
@@ -245,7 +248,7 @@ public final class Partition implements ManagedLog {
         }
     }
 
-    /// Opens the log: retention holds for idle partitions too.
+    /// Opens the log if necessary, because retention also applies to idle partitions.
     @Override
     public boolean maintain() {
         if (awaitsRecovery()) {
@@ -276,22 +279,21 @@ public final class Partition implements ManagedLog {
         replica.keeper().fail(cause);
     }
 
-    /// Forgets fetches that were answered meanwhile.
     void forgetDoneWaiters() {
         fetches.forgetDone();
     }
 
-    /// Takes over changed topic settings.
+    /// Applies changed topic configs.
     void reconfigure() {
         replica.keeper().reconfigure();
     }
 
-    /// Makes the partition's folder, so that a new topic is on disk before its first record.
+    /// Creates the partition directory, so that a new topic exists on disk before its first record.
     void create() {
         replica.makeLog();
     }
 
-    /// Removes the partition's files; this node does not keep it any more.
+    /// Deletes the files of a partition that is no longer assigned to this node.
     void delete() {
         replica.end();
         refuseWaiting(notLeader());
@@ -302,11 +304,11 @@ public final class Partition implements ManagedLog {
             LOGGER.atWarn()
                     .addKeyValue("partition", this)
                     .setCause(e)
-                    .log("files not removed, the next start does it");
+                    .log("failed to delete partition files; the next startup deletes them");
         }
     }
 
-    /// See [Replica#onDisk]. On the shard only.
+    /// See [Replica#onDisk]. Must run on the shard thread.
     void onDisk(DataDir directory) {
         replica.onDisk(directory);
     }
@@ -317,16 +319,17 @@ public final class Partition implements ManagedLog {
         fetches.wakeAll();
     }
 
-    /// Or it does, and its disk does not let it.
+    /// Returns `NOT_LEADER_OR_FOLLOWER`, or a storage error if this node is the elected leader but
+    /// its log is unusable.
     private AppendResult notLeader() {
         return replica.isKeptFromLeading()
-                ? Appends.storageFailure("the log of %s cannot be used now".formatted(name()))
+                ? Appends.storageFailure("the log of %s is currently unavailable".formatted(name()))
                 : Appends.refused(
                         Errors.NOT_LEADER_OR_FOLLOWER,
-                        "node %s does not lead %s".formatted(context.nodeId(), name()));
+                        "node %s is not the leader of %s".formatted(context.nodeId(), name()));
     }
 
-    /// Those who wait here hear what becomes of the replica.
+    /// Forwards replica events to the delayed requests.
     private final class Waiters implements ReplicaListener {
         @Override
         public void onRoleTaken(boolean led) {
@@ -335,7 +338,7 @@ public final class Partition implements ManagedLog {
                 refuseWaiting(notLeader());
                 deletions.refuse(Errors.NOT_LEADER_OR_FOLLOWER);
             } else if (!led) {
-                fetches.wakeAll(); // They know another leader.
+                fetches.wakeAll(); // They were sent under different leadership.
             } else {
                 deletions.onFollowers();
             }

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// What one partition of this node is like at one moment.
+/// A snapshot of the metrics of one partition on this node.
 ///
 /// @param minInSync `min.insync.replicas`, capped by the number of replicas
-/// @param isLeaderPreferred whether the first replica leads
-/// @param logStartOffset -1 while the log is not open, as are the other offsets and the size: an
-///   idle log is not opened to be looked at
+/// @param isLeaderPreferred whether the preferred replica is the leader
+/// @param logStartOffset -1 while the log is not open, as are the other offsets and the size; an
+///     idle log is not opened to collect metrics
 public record PartitionFigures(
         String topic,
         int partition,
@@ -23,7 +23,7 @@ public record PartitionFigures(
         long logEndOffset,
         long sizeBytes) {
 
-    /// All partitions of this node. Each shard answers for its own, in one task.
+    /// Collects the metrics of all partitions on this node, with one task per shard.
     public static CompletableFuture<List<PartitionFigures>> of(Partitions partitions) {
         var byShard = new ShardGroups<Partition>();
         partitions.all().forEach(partition -> byShard.add(partition.shard(), partition));
@@ -45,7 +45,7 @@ public record PartitionFigures(
                 });
     }
 
-    /// On the partition's shard.
+    /// Must run on the partition's shard thread.
     private static PartitionFigures of(Partition partition, int nodeId) {
         var image = partition.leadership();
         var keeper = partition.replica().keeper();

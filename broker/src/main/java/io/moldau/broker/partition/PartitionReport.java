@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// What will become of the segments of one partition of this node, and why.
+/// Describes what will happen to each segment of one partition on this node, and why.
 ///
-/// @param nowMs the time by which that was found out
+/// @param nowMs the time of the evaluation
 public record PartitionReport(
         int partition, boolean leads, long nowMs, List<SegmentReport> segments) {
-    /// All partitions of a topic on this node, in order. Each shard answers for its own; a log that
-    /// nobody uses is opened for it.
+    /// Returns the reports for all partitions of a topic on this node, in partition order. Each
+    /// report is built on the partition's shard thread, which opens the log if necessary.
     ///
     /// @param checkEveryMs `log.retention.check.interval.ms`
     public static CompletableFuture<List<PartitionReport>> of(

@@ -28,10 +28,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions of this node. Follows the metadata image: what it assigns here exists here before
-/// the image is seen by anyone who asks.
+/// Manages the partitions that have a replica on this node. It tracks the metadata image, and
+/// creates each assigned partition before it makes the image visible to requests.
 public final class Partitions {
-    /// Of a client that does not know the epoch.
+    /// The leader epoch of a request that does not specify one.
     private static final int NO_EPOCH = -1;
 
     private static final long FORGET_WAITERS_EVERY_MS = 5_000;
@@ -50,9 +50,9 @@ public final class Partitions {
     private volatile ClusterImage image;
     private int recoveryThreads;
 
-    /// @param configOf settings of a topic's logs, by its name
-    /// @param minInsyncReplicasIn `min.insync.replicas` of a topic, by its name and the image that
-    ///   also says who leads: an old leader must not go by a newer setting
+    /// @param configOf returns the log config for a topic name
+    /// @param minInsyncReplicasIn returns a topic's `min.insync.replicas` from the same image that
+    ///     names the leader, because a stale leader must not use a newer value
     public Partitions(
             int nodeId,
             Shards shards,
@@ -68,7 +68,8 @@ public final class Partitions {
         this.clock = clock;
     }
 
-    /// Takes over the image that the node starts with, see [LogStore#reconcile].
+    /// Initializes the partitions from the image that the node starts with; see
+    /// [LogStore#reconcile].
     public void start(ClusterImage first) {
         store.reconcile(nodeId, first);
         var recovery =
@@ -90,8 +91,8 @@ public final class Partitions {
                 .forEach(Partition::forgetDoneWaiters);
     }
 
-    /// After an unclean stop logs are recovered by so many threads for each data directory; before
-    /// [#start]. Otherwise each log is at its first use.
+    /// Sets the number of threads per data directory that recover logs after an unclean shutdown.
+    /// Must be called before [#start]. By default, each log is recovered on first use.
     public void recoverWith(int threads) {
         recoveryThreads = threads;
     }
@@ -100,7 +101,8 @@ public final class Partitions {
         return clock;
     }
 
-    /// A data directory is fit for something else than before. Any thread.
+    /// Notifies the partitions in a data directory that its health or free space level has changed.
+    /// May be called from any thread.
     public void onDisk(DataDir directory) {
         for (var partition : partitions.values()) {
             if (directory.equals(store.directoryOf(partition.name()))) {
@@ -113,7 +115,7 @@ public final class Partitions {
         return partition.replicas().contains(nodeId);
     }
 
-    /// How fast replicas out of sync may catch up; before [Replication] starts.
+    /// Sets the quotas for out-of-sync replicas. Must be called before [Replication] starts.
     public void bound(ReplicationQuotas newQuotas) {
         quotas = newQuotas;
     }
@@ -122,7 +124,7 @@ public final class Partitions {
         return quotas;
     }
 
-    /// There are other nodes now, to lead and to follow.
+    /// Connects the partitions to the other nodes, so that they can become leaders and followers.
     void meet(Peers newPeers) {
         peers = newPeers;
         partitions
@@ -130,7 +132,7 @@ public final class Partitions {
                 .forEach(partition -> partition.shard().execute(partition.replica()::meetPeers));
     }
 
-    /// Follows a change of the metadata. On the thread that applies it; quick.
+    /// Applies a metadata change. Runs on the thread that applies metadata, and does not block.
     public void onPublished(ClusterImage before, ClusterImage after) {
         store.onMetadata(after);
         after.topicChangesSince(before)
@@ -148,7 +150,8 @@ public final class Partitions {
         if (nodesDiffer || !after.configChangesSince(before).isEmpty()) {
             tellLeaders(after, nodesDiffer);
         }
-        // Only now: who asks for a partition finds it in its new role.
+        // Publish the image last, so that a request that sees it finds each partition in its new
+        // role.
         image = after;
         earlyReads.look(after);
         if (nodesDiffer) {
@@ -156,7 +159,7 @@ public final class Partitions {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
+    @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
     private static boolean nodesDiffer(ClusterImage before, ClusterImage after) {
         return before.nodes() != after.nodes();
     }
@@ -181,7 +184,8 @@ public final class Partitions {
                 assigned, epochsIn(in), minInsyncReplicasIn.applyAsInt(name.topic(), in));
     }
 
-    /// A leader that is about to stop may still bring in the one that takes over.
+    /// Returns the node epochs for ISR changes. This node keeps its epoch during controlled
+    /// shutdown, so that it can still add its successor to the ISR.
     private NodeEpochs epochsIn(ClusterImage in) {
         return id -> {
             var node = in.node(id);
@@ -211,7 +215,8 @@ public final class Partitions {
         }
     }
 
-    /// Who may be in an ISR has changed, perhaps, or how many must be.
+    /// Updates the partitions that this node leads when ISR eligibility or `min.insync.replicas`
+    /// may have changed.
     private void tellLeaders(ClusterImage after, boolean nodesDiffer) {
         for (var partition : partitions.values()) {
             var now = partition.leadership();
@@ -239,7 +244,8 @@ public final class Partitions {
         }
     }
 
-    /// Finds a partition for its followers; null when it is not kept here.
+    /// Looks up a partition for a follower's stream. Returns null if it has no replica on this
+    /// node.
     @Nullable LedPartition led(Uuid topicId, int index) {
         var topic = image.topic(topicId);
         var partition =
@@ -249,7 +255,7 @@ public final class Partitions {
                 : null;
     }
 
-    /// The partition, if this node leads it.
+    /// Returns the partition if this node is its leader, otherwise null.
     @Nullable Partition ledHere(TopicPartition name) {
         var partition = partitions.get(name);
         return partition != null && partition.leadership().leader() == nodeId ? partition : null;
@@ -259,14 +265,14 @@ public final class Partitions {
         return shards;
     }
 
-    /// Finds a partition that is to be read or written by a client.
+    /// Looks up a partition for a client request that requires the leader.
     ///
-    /// @param currentLeaderEpoch as the client knows it; −1 if it does not say
+    /// @param currentLeaderEpoch the epoch in the request, or -1 if absent
     public Lookup leading(TopicPartition name, int currentLeaderEpoch) {
         return find(name, currentLeaderEpoch, false);
     }
 
-    /// The same, for a reader who takes any replica.
+    /// Looks up a partition for a fetch that any replica may serve.
     public Lookup keeping(TopicPartition name, int currentLeaderEpoch) {
         return find(name, currentLeaderEpoch, true);
     }
@@ -294,8 +300,8 @@ public final class Partitions {
         return new Lookup.Found(partition);
     }
 
-    /// Waits a moment, but no longer, for an epoch that this node has not heard of: whoever told
-    /// the client may be ahead.
+    /// Waits briefly for a leader epoch that this node has not applied yet. The client may have
+    /// learned it from a node that is ahead of this one.
     public CompletableFuture<Boolean> awaitEpoch(TopicPartition name, int leaderEpoch) {
         var known =
                 earlyReads.await(
@@ -303,11 +309,12 @@ public final class Partitions {
                         leaderEpoch,
                         peers.settings().earlyWaitMs(),
                         shards.of(name.hashCode()));
-        earlyReads.look(image); // It may have come just now.
+        earlyReads.look(image); // The epoch may have just arrived.
         return known;
     }
 
-    /// The same by topic id. An id that nobody knows is `UNKNOWN_TOPIC_ID`.
+    /// Looks up a partition by topic id for a request that requires the leader. An unknown id
+    /// results in `UNKNOWN_TOPIC_ID`.
     public Lookup leading(Uuid topicId, int partition, int currentLeaderEpoch) {
         var topic = image.topic(topicId);
         return topic == null
@@ -315,7 +322,7 @@ public final class Partitions {
                 : leading(new TopicPartition(topic.name(), partition), currentLeaderEpoch);
     }
 
-    /// The same for a reader who takes any replica.
+    /// Looks up a partition by topic id for a fetch that any replica may serve.
     public Lookup keeping(Uuid topicId, int partition, int currentLeaderEpoch) {
         var topic = image.topic(topicId);
         return topic == null
@@ -323,7 +330,7 @@ public final class Partitions {
                 : keeping(new TopicPartition(topic.name(), partition), currentLeaderEpoch);
     }
 
-    /// Applies the topic's changed settings to its open logs.
+    /// Applies the topic's changed configs to its open logs.
     public void reconfigure(String topic) {
         for (var partition : partitions.values()) {
             if (partition.name().topic().equals(topic)) {
@@ -336,7 +343,7 @@ public final class Partitions {
         partition.shard().execute(partition::reconfigure);
     }
 
-    /// Applies changed broker settings to all open logs.
+    /// Applies changed broker configs to all open logs.
     public void reconfigureAll() {
         partitions.values().forEach(this::reconfigure);
     }
@@ -345,7 +352,7 @@ public final class Partitions {
         return partitions.values();
     }
 
-    /// What clients write here and read.
+    /// Returns this node's produce and fetch counters.
     public Traffic traffic() {
         return traffic;
     }
@@ -362,10 +369,10 @@ public final class Partitions {
         return image;
     }
 
-    /// Up to which log entry this node's clients see the metadata. Entries that changed nothing are
-    /// seen with those before them.
+    /// Returns the index of the last metadata log entry that is visible to this node's clients.
+    /// Entries that changed nothing become visible together with the entries before them.
     ///
-    /// @param newest image that this node has applied
+    /// @param newest the latest image that this node has applied
     public long visibleIndex(ClusterImage newest) {
         var followed = image;
         return newest.differsFrom(followed) ? followed.appliedIndex() : newest.appliedIndex();

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes this node's partitions leaders and followers of those on other nodes, for as long as it
-/// runs.
+/// Runs replication between this node's partitions and the other nodes until it is closed.
 public final class Replication implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Replication.class);
 
@@ -66,7 +65,7 @@ public final class Replication implements AutoCloseable {
                         partitions.shards());
     }
 
-    /// @param partitions started with an image that names the cluster
+    /// @param partitions must have been started with an image that has the cluster id
     public static Replication start(
             Partitions partitions,
             MetadataStore metadata,
@@ -97,7 +96,7 @@ public final class Replication implements AutoCloseable {
         receiving.renew();
         for (var partition : partitions.all()) {
             if (partition.shard().equals(shard)) {
-                Tasks.runSafely(partition.replica()::tick, LOGGER, "tick of a replica failed");
+                Tasks.runSafely(partition.replica()::tick, LOGGER, "replica tick failed");
             }
         }
     }
@@ -138,11 +137,11 @@ public final class Replication implements AutoCloseable {
                     .addKeyValue("topicId", topicId)
                     .addKeyValue("partition", index)
                     .addKeyValue("leaderEpoch", now.leaderEpoch())
-                    .log("replica given up");
+                    .log("requesting removal of the local replica from the ISR");
             var _ =
                     metadata.submit(command)
                             .exceptionally(failure -> {
-                                LOGGER.atInfo().setCause(failure).log("replica not given up yet");
+                                LOGGER.atInfo().setCause(failure).log("request to leave the ISR failed; will retry");
                                 return null;
                             });
         }
@@ -189,7 +188,8 @@ public final class Replication implements AutoCloseable {
         }
     }
 
-    /// Cuts every stream. The partitions stay as they are, without news.
+    /// Closes all replication streams. The partitions keep their roles but receive no more
+    /// replication traffic.
     @Override
     public void close() {
         closed = true;

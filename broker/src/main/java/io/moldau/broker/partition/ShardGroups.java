@@ -4,9 +4,9 @@ import io.moldau.broker.shard.Shard;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The parts of one request, grouped by the shard that each belongs to; their order is kept.
+/// The items of one request, grouped by shard. Order is preserved within each group.
 final class ShardGroups<T> {
-    /// What one shard is to do.
+    /// The items for one shard.
     record Group<T>(Shard shard, List<T> items) {}
 
     private final List<Group<T>> groups = new ArrayList<>(4);

@@ -6,10 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/// The beginning of a slice, where an answer has no room for all of it.
+/// A prefix of a slice that does not fit into a response.
 record ShortenedSlice(FileSlice whole, int length) implements FileSlice {
-    /// Whether the first batch of `records` fits into `length` bytes. Not where its header cannot
-    /// be read: the partition's next read tells why.
+    /// Returns true if the first batch of `records` fits into `length` bytes. Returns false if its
+    /// header cannot be read; the next read of the partition reports that error.
     static boolean hasWholeBatch(FileSlice records, int length) {
         if (length < BatchLayout.HEADER_BYTES) {
             return false;

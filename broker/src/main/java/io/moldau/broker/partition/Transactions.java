@@ -20,16 +20,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Transactions in the partition that this node leads: lets in what belongs to one that is open,
-/// and ends those that the metadata has decided. Belongs to the partition's shard.
+/// Writes transactional batches and markers to a partition that this node leads. It accepts batches
+/// of open transactions, and writes the markers of transactions whose outcome is committed in the
+/// metadata. Confined to the partition's shard thread.
 ///
-/// What the metadata says is read when a transaction's first batch is appended, and each decision
-/// is carried out here after it became readable. So either the batch is refused, or its marker
-/// comes behind it: none stays open for good.
+/// The first batch of a transaction is checked against the metadata image, and a marker is written
+/// only after the outcome is visible in that image. Either the batch is rejected or the marker
+/// follows it, so no transaction hangs.
 final class Transactions {
     private static final Logger LOGGER = LoggerFactory.getLogger(Transactions.class);
 
-    /// Decisions are the quorum's, and hence in order: no coordinator is fenced by another.
+    /// The quorum orders all transaction outcomes, so coordinators never need to fence each other.
     private static final int COORDINATOR_EPOCH = 0;
 
     private final ReplicaContext context;
@@ -37,7 +38,8 @@ final class Transactions {
     private final Supplier<ClusterImage> image;
     private final PartitionId partition;
 
-    /// @param image at least as new as every response of this node
+    /// @param image supplies an image that is at least as new as any response that this node has
+    ///     sent
     Transactions(ReplicaContext context, Replica replica, Supplier<ClusterImage> image) {
         this.context = context;
         this.replica = replica;
@@ -45,7 +47,8 @@ final class Transactions {
         this.partition = new PartitionId(context.topicId(), context.name().partition());
     }
 
-    /// Whether the batch claims to belong to a transaction; it may be damaged.
+    /// Returns true if the batch header has the transactional flag. The batch is not validated yet
+    /// and may be corrupt.
     static boolean isTransactional(ByteBuffer records) {
         return records.remaining() >= BatchLayout.HEADER_BYTES
                 && BatchLayout.isTransactional(records, records.position());
@@ -57,9 +60,9 @@ final class Transactions {
                 BatchLayout.producerId(records, at), BatchLayout.producerEpoch(records, at));
     }
 
-    /// Appends a batch that is transactional.
+    /// Appends a transactional batch.
     ///
-    /// @throws KafkaStorageException as [Replica#append]
+    /// @throws KafkaStorageException see [Replica#append]
     AppendResult append(ByteBuffer records) {
         var producer = producerOf(records);
         long producerId = producer.producerId();
@@ -75,13 +78,14 @@ final class Transactions {
             }
             return replica.append(records, AppendMode.TRANSACTION);
         }
-        // Refused, unless it is damaged: then the producer is to send it again.
+        // The log rejects this batch. It validates the batch first, so that the producer of a
+        // corrupt batch gets an error that makes it resend.
         var refused = replica.append(records, AppendMode.CLIENT);
         var now = transactions.ofProducer(producerId);
         return now != null && now.producer().epoch() > epoch && isNotOpen(refused)
                 ? Appends.refused(
                         Errors.INVALID_PRODUCER_EPOCH,
-                        "producer %s has epoch %s by now, the batch %s"
+                        "producer %s has epoch %s, but the batch has the stale epoch %s"
                                 .formatted(producerId, now.producer().epoch(), epoch))
                 : refused;
     }
@@ -91,11 +95,12 @@ final class Transactions {
                 && refused.error() == Errors.INVALID_TXN_STATE;
     }
 
-    /// Ends the transactions that are open in the log and unknown to the metadata, because a marker
-    /// was lost with a disk or in an unclean election, or the log was copied from another system.
+    /// Ends the transactions that are open in the log but absent from the metadata. This happens if
+    /// a marker was lost in a disk failure or an unclean election, or if the log was copied from
+    /// another system.
     ///
-    /// @return how many were ended
-    /// @throws KafkaStorageException as [Replica#append]
+    /// @return the number of transactions that were ended
+    /// @throws KafkaStorageException see [Replica#append]
     int endOrphans() {
         var now = image.get();
         var topic = now.topic(partition.topicId());
@@ -125,23 +130,26 @@ final class Transactions {
         return ended;
     }
 
-    /// The producer is in its next transaction, or gone, and the last one has no marker here yet.
+    /// Writes the missing marker of a producer's previous transaction. The producer has since
+    /// started another transaction or no longer exists.
     private void end(ProducerEpoch former, TransactionsImage transactions) {
         var decided = transactions.decided(former);
         if (decided != null) {
             mark(decided);
             return;
         }
-        // All markers were there: this one was lost with a disk, or by an unclean election.
+        // All markers had been written, so this one was lost in a disk failure or an unclean
+        // election.
         var now = transactions.ofProducer(former.producerId());
         boolean isCommit = now != null && new Past(former, Step.COMMITTED).equals(now.past());
         var _ = replica.appendMarker(marker(former, former.epoch(), isCommit));
     }
 
-    /// Writes the marker of an ended transaction, if it has records here that lack one.
+    /// Writes the marker of an ended transaction if the transaction is still open in this log.
     ///
-    /// @return refused where that cannot be; otherwise the marker is in the log
-    /// @throws KafkaStorageException as [Replica#append]
+    /// @return a rejection if the marker cannot be written; any other result means that the log
+    ///     needs no further marker
+    /// @throws KafkaStorageException see [Replica#append]
     AppendResult mark(DecidedTransaction decided) {
         var producer = decided.producer();
         var log = replica.keeper().log();

@@ -1,10 +1,13 @@
-/// What clients do to the partitions that this node keeps a replica of, each on its shard.
+/// Client operations on the partitions that have a replica on this node. Each operation runs on the
+/// partition's shard thread.
 ///
-/// What lives here: append, fetch, deletion, the producers and fetches that wait, the registry that
-/// follows the metadata image, and the start of replication. A produce or fetch that names several
-/// partitions is split by shard here and joined again. What it may touch: the replica
-/// (`broker.replica`), its log, `broker.storage`, the streams to other nodes, the metadata image,
-/// shards; no socket and no request class. Who calls it: `broker.api`, from any thread.
+/// The package contains append, fetch and record deletion, delayed acks and fetches, the partition
+/// registry that tracks the metadata image, and the startup of replication. A produce or fetch for
+/// several partitions is split by shard here, and the results are merged.
+///
+/// It uses the replica (`broker.replica`) and its log, `broker.storage`, the replication streams,
+/// the metadata image and shards, but no socket and no request class. `broker.api` calls it from
+/// any thread.
 @NullMarked
 package io.moldau.broker.partition;
 

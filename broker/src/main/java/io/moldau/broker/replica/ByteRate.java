@@ -2,8 +2,8 @@ package io.moldau.broker.replica;
 
 import java.util.function.LongSupplier;
 
-/// Lets bytes pass at a bounded rate. What passes is never cut: it may be more than is left, and
-/// whoever comes next waits for it. Any thread.
+/// A token bucket that limits replication traffic. A transfer is never split: it may overdraw the
+/// bucket, and later transfers wait until the deficit is refilled. Thread-safe.
 public final class ByteRate {
     private static final int SMALLEST_PIECE = 16 * 1024;
     private static final int LARGEST_PIECE = 1024 * 1024;
@@ -13,14 +13,14 @@ public final class ByteRate {
     private double left;
     private long lastNanos;
 
-    /// @param bytesPerSecond may change at any time
+    /// @param bytesPerSecond the rate limit, which may change at any time
     public ByteRate(LongSupplier bytesPerSecond, long nowNanos) {
         this.bytesPerSecond = bytesPerSecond;
         this.lastNanos = nowNanos;
         this.left = bytesPerSecond.getAsLong();
     }
 
-    /// How long to wait before anything may pass; 0 for not at all.
+    /// Returns the time to wait before the next transfer, or 0 if it may start now.
     synchronized long delayMs(long nowNanos) {
         double rate = refill(nowNanos);
         if (left > 0) {
@@ -29,7 +29,7 @@ public final class ByteRate {
         return rate < 1 ? 1_000 : Math.clamp((long) (-left / rate * 1_000) + 1, 1, 1_000);
     }
 
-    /// How much should pass in one go, that the rate is one over short times, too.
+    /// Returns the transfer size that keeps the rate even over short intervals.
     int pieceBytes() {
         return Math.clamp(bytesPerSecond.getAsLong() / 8, SMALLEST_PIECE, LARGEST_PIECE);
     }
@@ -39,7 +39,7 @@ public final class ByteRate {
         left -= bytes;
     }
 
-    /// At most a second's worth is saved.
+    /// Adds tokens for the elapsed time, up to one second's worth, and returns the current rate.
     private double refill(long nowNanos) {
         double rate = bytesPerSecond.getAsLong();
         left = Math.min(rate, left + rate * (nowNanos - lastNanos) / NANOS_PER_SECOND);

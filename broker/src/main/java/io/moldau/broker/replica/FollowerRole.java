@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Another node leads the partition. Carries out what [FollowerReplica] says.
+/// The role of a replica whose leader is another node. Feeds events to [FollowerReplica] and
+/// performs its effects.
 final class FollowerRole implements Role, FollowedPartition {
     private static final Logger LOGGER = LoggerFactory.getLogger(FollowerRole.class);
     private static final int NO_HANDLE = -1;
@@ -35,13 +36,13 @@ final class FollowerRole implements Role, FollowedPartition {
     private @Nullable LeaderStream stream;
     private int handle = NO_HANDLE;
     private long expectedOffset;
-    private long acknowledged = -1; // Under this handle.
+    private long acknowledged = -1; // For the current handle.
     private boolean bounded;
     private boolean ended;
 
-    /// The log is open.
+    /// The log must be open.
     ///
-    /// @throws org.apache.kafka.common.errors.KafkaStorageException there is no log to follow with
+    /// @throws org.apache.kafka.common.errors.KafkaStorageException if the log is unavailable
     FollowerRole(
             ReplicaContext context,
             LogKeeper keeper,
@@ -128,7 +129,7 @@ final class FollowerRole implements Role, FollowedPartition {
                 return;
             }
             case ANSWER_NOT_SET -> {
-                // Records, or only a new high watermark.
+                // The update carries records or only a new high watermark.
             }
         }
         if (records.hasRemaining() && !follows(update)) {
@@ -144,7 +145,9 @@ final class FollowerRole implements Role, FollowedPartition {
                         records));
     }
 
-    /// Offsets may have gaps where records were compacted; what was sent has none.
+    /// Checks that the update starts where the previous one ended, and reopens the partition if it
+    /// does not. Record offsets may have gaps after compaction, but the ranges that the leader
+    /// sends are contiguous.
     private boolean follows(Update update) {
         if (update.getRecordsFrom() == expectedOffset) {
             expectedOffset = update.getRecordsTo();
@@ -154,7 +157,7 @@ final class FollowerRole implements Role, FollowedPartition {
                 .addKeyValue("partition", context)
                 .addKeyValue("expected", expectedOffset)
                 .addKeyValue("received", update.getRecordsFrom())
-                .log("records of the leader are missing");
+                .log("gap in the records received from the leader; reopening the partition");
         reopenSoon();
         return false;
     }
@@ -164,13 +167,14 @@ final class FollowerRole implements Role, FollowedPartition {
         LOGGER.atError()
                 .addKeyValue("partition", context)
                 .setCause(cause)
-                .log("records of the leader not taken");
+                .log("failed to append records from the leader");
         if (!ended && itsHandle == handle && from.equals(stream)) {
             reopenSoon();
         }
     }
 
-    /// Nothing more is taken under this handle; the next one begins where the log ends.
+    /// Closes the current handle and schedules a new open request, which starts at the log end
+    /// offset.
     private void reopenSoon() {
         closeHandle();
         fenced(leaderEpoch());
@@ -181,7 +185,7 @@ final class FollowerRole implements Role, FollowedPartition {
                 .addKeyValue("partition", context)
                 .addKeyValue("leader", leaderId)
                 .addKeyValue("error", error)
-                .log("refused by the leader");
+                .log("leader rejected the follower");
         fenced(leaderEpoch);
     }
 
@@ -221,7 +225,7 @@ final class FollowerRole implements Role, FollowedPartition {
 
     private void carryOut(List<FollowerEffect> effects) {
         for (var effect : effects) {
-            if (!ended) { // The disk may have ended it.
+            if (!ended) { // A disk failure may have ended the role.
                 carryOut(effect);
             }
         }
@@ -241,7 +245,7 @@ final class FollowerRole implements Role, FollowedPartition {
                         .addKeyValue("partition", context)
                         .addKeyValue("offset", offset)
                         .addKeyValue("logEndOffset", keeper.log().logEndOffset())
-                        .log("truncated to the leader's log");
+                        .log("truncating log to match the leader");
                 keeper.truncateTo(offset);
             }
             case FollowerEffect.StartFreshAt(var offset) -> keeper.startFreshAt(offset);
@@ -261,14 +265,16 @@ final class FollowerRole implements Role, FollowedPartition {
         return highWatermark.offset() > Math.max(offset, keeper.log().logStartOffset());
     }
 
-    /// The leader has none of this log, as when it was elected with an empty disk. This may be the
-    /// last copy of committed records, so it is not deleted.
+    /// Sets the log aside instead of deleting it. The leader has none of its records, for example
+    /// because it was elected with an empty disk, so this may be the last copy of committed
+    /// records.
     private void setAsideAndStartAt(long offset) {
         keeper.setAsideAndStartAt(offset, "the leader's log lacks its committed records");
     }
 
-    /// Whoever is to join the ISR says nothing before its disk keeps the log start: what was
-    /// deleted must not come back with a leader that came late.
+    /// Sends the acknowledgement. A follower outside the ISR withholds it until its log start
+    /// offset is durable. Otherwise it could join the ISR, become the leader and bring back deleted
+    /// records.
     private void acknowledge() {
         long start = keeper.durableStartOffset();
         boolean counts = owner.view().image().isr().contains(context.nodeId());
@@ -277,7 +283,7 @@ final class FollowerRole implements Role, FollowedPartition {
         }
     }
 
-    /// The disk keeps more of the log start than it did when the leader was told.
+    /// Repeats the last acknowledgement after the durable log start offset has advanced.
     void onLogStartStored() {
         if (stream != null && handle != NO_HANDLE && acknowledged >= 0) {
             acknowledge();
@@ -335,16 +341,17 @@ final class FollowerRole implements Role, FollowedPartition {
         }
     }
 
-    /// Of several batches the first may be in the log though a later one was refused. They count as
-    /// any others: nothing may come after them for a long time.
+    /// Accounts for batches that were appended before a later batch of the same update failed. They
+    /// need the usual flush handling now, because no further append may follow for a long time.
     private void countTaken(long endBefore) {
         if (keeper.log().logEndOffset() > endBefore) {
             keeper.onAppended(0);
         }
     }
 
-    /// They cannot be what was written. The leader is told, for it may not know of its own records;
-    /// those before the flaw were taken.
+    /// Handles records from the leader that fail validation. The batches before the invalid one
+    /// were appended. The follower reports the offset, because the leader may not know that its own
+    /// copy is corrupt.
     private void onFlawed(AppendResult.Refused refused, long endBefore) {
         long end = keeper.log().logEndOffset();
         LOGGER.atWarn()
@@ -352,7 +359,7 @@ final class FollowerRole implements Role, FollowedPartition {
                 .addKeyValue("leader", leaderId)
                 .addKeyValue("offset", end)
                 .addKeyValue("reason", refused.message())
-                .log("records of the leader refused");
+                .log("rejected invalid records from the leader");
         countTaken(endBefore);
         if (stream != null && handle != NO_HANDLE) {
             stream.doubt(shard(), handle, end);
@@ -360,7 +367,8 @@ final class FollowerRole implements Role, FollowedPartition {
         reopenSoon();
     }
 
-    /// The log is as it was: the leader sends the same again once there is room, or descriptors.
+    /// Handles a write that failed for lack of disk space or file descriptors and left the log
+    /// intact. The leader resends the records after the follower reopens the partition.
     private void onNotTaken(UncheckedIOException refusal) {
         if (keeper.room() == Room.CRITICAL) {
             owner.onFull();
@@ -369,7 +377,7 @@ final class FollowerRole implements Role, FollowedPartition {
         LOGGER.atWarn()
                 .addKeyValue("partition", context)
                 .setCause(refusal)
-                .log("records of the leader not taken");
+                .log("failed to append records from the leader");
         closeHandle();
         if (stream != null) {
             run(new FollowerEvent.Fenced(stream.session(), leaderEpoch()));
@@ -377,8 +385,8 @@ final class FollowerRole implements Role, FollowedPartition {
         owner.tickIn(NOT_TAKEN_MS);
     }
 
-    /// Wants nothing more of this partition for a while, if it took too much already. What is under
-    /// way meanwhile is sent again.
+    /// Pauses replication of this partition if the follower quota is exceeded. Records that are in
+    /// flight are dropped and resent later.
     private void rest(int bytes) {
         var rate = context.peers().takingRate();
         rate.spend(bytes, context.nowNanos());
@@ -405,7 +413,8 @@ final class FollowerRole implements Role, FollowedPartition {
         stream = null;
     }
 
-    /// Sets of these are walked in the same order whenever a simulation comes by again.
+    /// Hashes by partition name, so that sets of roles have a deterministic iteration order when a
+    /// simulation is replayed.
     @Override
     public int hashCode() {
         return context.name().hashCode();

@@ -3,8 +3,7 @@ package io.moldau.broker.replica;
 import io.moldau.env.Invariant;
 import io.moldau.log.PartitionLog;
 
-/// Up to where a replica's records are committed, as far as this node knows. Belongs to the
-/// replica's shard.
+/// Tracks the high watermark of the local replica. Confined to the replica's shard thread.
 final class HighWatermark {
     private final LogKeeper keeper;
     private final ReplicaListener listener;
@@ -15,42 +14,45 @@ final class HighWatermark {
         this.listener = listener;
     }
 
-    /// Records below it may be read.
+    /// Returns the offset below which records are committed and readable.
     long offset() {
         return offset;
     }
 
-    /// The log was opened, and remembers how far its records were committed.
+    /// Initializes the high watermark from the checkpoint of a log that was just opened.
     ///
-    /// @param alone whether this is the only replica: all that it promises is committed
+    /// @param alone whether this is the only replica, in which case every record below the ackable
+    ///     end offset is committed
     void onOpened(PartitionLog log, boolean alone) {
         if (alone) {
             log.noteHighWatermark(Long.MAX_VALUE);
         }
         long known = log.highWatermark();
         long counts = alone ? Math.min(known, keeper.promisedEnd()) : known;
-        offset = Math.max(counts, log.logStartOffset()); // What was deleted had been committed.
+        offset = Math.max(counts, log.logStartOffset()); // Deleted records were committed.
     }
 
-    /// Damaged records were cut from the log, committed ones among them.
+    /// Lowers the high watermark to the log end offset after a repair has truncated corrupt
+    /// records, which may have been committed.
     void onCut() {
         offset = Math.min(offset, keeper.log().logEndOffset());
     }
 
-    /// A role begins that goes by it.
+    /// Stores the high watermark in the log, from which a new role's state machine reads it.
     void note() {
         long end = keeper.log().logEndOffset();
-        Invariant.check(offset <= end, "committed up to %s, and the log ends at %s", offset, end);
+        Invariant.check(offset <= end, "high watermark %s exceeds log end offset %s", offset, end);
         keeper.log().noteHighWatermark(offset);
     }
 
-    /// Records below `newOffset` are committed.
+    /// Raises the high watermark to `newOffset` and notifies the listener. Ignores an offset that
+    /// is not higher.
     void raise(long newOffset) {
         if (newOffset > offset) {
             long end = keeper.log().logEndOffset();
             Invariant.check(
                     newOffset <= end,
-                    "committed up to %s in a log that ends at %s",
+                    "new high watermark %s exceeds log end offset %s",
                     newOffset,
                     end);
             long before = offset;
@@ -59,11 +61,12 @@ final class HighWatermark {
         }
     }
 
-    /// As [#raise], for the leader of `epoch`, who takes nothing back.
+    /// Raises and stores the high watermark on the leader of `epoch`, where it must strictly
+    /// increase.
     void raise(long newOffset, int epoch) {
         Invariant.check(
                 newOffset > offset,
-                "committed up to %s after %s in leader epoch %s",
+                "new high watermark %s does not exceed the previous value %s in leader epoch %s",
                 newOffset,
                 offset,
                 epoch);
@@ -71,7 +74,7 @@ final class HighWatermark {
         raise(newOffset);
     }
 
-    /// The leader said how far records are committed; less than before only after a truncation.
+    /// Sets the high watermark on a follower. It decreases only after a truncation.
     void follow(long newOffset) {
         keeper.log().noteHighWatermark(newOffset);
         offset = Math.min(offset, newOffset);

@@ -3,7 +3,8 @@ package io.moldau.broker.replica;
 import io.moldau.broker.replication.ReplicaLog;
 import io.moldau.log.EpochEnd;
 
-/// A partition's log as replication looks at it: whichever is open at the moment.
+/// A read-only view for the replication state machines. It delegates to whichever log instance is
+/// currently open.
 record KeptLog(LogKeeper keeper) implements ReplicaLog {
     @Override
     public long logStartOffset() {

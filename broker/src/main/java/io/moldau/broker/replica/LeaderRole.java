@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// This node leads a partition that others keep, too: for one leader epoch. Carries out what
-/// [LeaderReplica] says.
+/// The role of the leader of a replicated partition, for one leader epoch. Feeds events to
+/// [LeaderReplica] and performs its effects.
 final class LeaderRole implements Role {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderRole.class);
 
@@ -38,15 +38,15 @@ final class LeaderRole implements Role {
     private final ReplicaListener listener;
     private final LeaderReplica core;
     private final List<Cursor> followers = new ArrayList<>(4);
-    private final Map<Cursor, Remains> remains = new HashMap<>(); // Where some is damaged.
+    private final Map<Cursor, Remains> remains = new HashMap<>(); // Only for a corrupt log.
     private final long beganAtMs;
     private long doubtedAtMs;
     private boolean bounded;
     private boolean ended;
 
-    /// The log is open, and the epoch begins in it here.
+    /// Starts the leader epoch in the log, which must be open.
     ///
-    /// @throws org.apache.kafka.common.errors.KafkaStorageException there is no log to lead with
+    /// @throws org.apache.kafka.common.errors.KafkaStorageException if the log is unavailable
     LeaderRole(
             ReplicaContext context,
             LogKeeper keeper,
@@ -85,8 +85,9 @@ final class LeaderRole implements Role {
         return true;
     }
 
-    /// Consumers are told nothing about where the log ends before all that earlier leaders
-    /// committed is known to be committed (KIP-207).
+    /// Returns true once the high watermark has reached the start of this epoch, and so covers
+    /// everything that earlier leaders committed. Until then the latest offset is not reported to
+    /// consumers (KIP-207).
     boolean knowsItsHighWatermark() {
         return core.highWatermark() >= core.epochStartOffset();
     }
@@ -97,7 +98,7 @@ final class LeaderRole implements Role {
         push();
     }
 
-    /// Whoever has not got all of the log gets a frame soon.
+    /// Schedules a frame for every accepted follower that has not been sent the whole log.
     private void push() {
         long end = keeper.log().logEndOffset();
         for (int i = 0; i < followers.size(); i++) {
@@ -162,9 +163,9 @@ final class LeaderRole implements Role {
         listener.onFollowersMoved();
     }
 
-    /// A follower cannot make sense of what it was sent for `offset`: nobody looks at checksums
-    /// when records are read to be sent. Looks once a second at most, for a follower whose own
-    /// memory fails may ask for ever.
+    /// Verifies the local log after a follower has reported invalid records at `offset`, because
+    /// the leader does not verify checksums when it reads records for replication. The check runs
+    /// at most once a second, since a follower with faulty memory may report indefinitely.
     void onDoubted(Cursor follower, long offset) {
         long nowMs = context.nowMs();
         var known = keeper.damage();
@@ -182,7 +183,7 @@ final class LeaderRole implements Role {
                 .addKeyValue("partition", context)
                 .addKeyValue("follower", follower.nodeId())
                 .addKeyValue("offset", offset)
-                .log("records that a follower refuses are whole here");
+                .log("follower rejected records that are intact on the leader");
     }
 
     /// See [Replica#mayReadAt].
@@ -194,7 +195,7 @@ final class LeaderRole implements Role {
     long lowWatermark() {
         long least = keeper.durableStartOffset();
         for (int node : owner.view().image().replicas()) {
-            // Whoever may be elected would bring the records back.
+            // Any electable replica that still has the records would bring them back.
             if (node != context.nodeId() && core.mayBeElected(node)) {
                 least = Math.min(least, logStartOf(node));
             }
@@ -217,7 +218,7 @@ final class LeaderRole implements Role {
         run(new LeaderEvent.FollowerLost(follower.nodeId(), follower.session()));
     }
 
-    /// The log start was moved up: the followers follow.
+    /// Propagates a new log start offset to the followers.
     void onLogStart() {
         followers.forEach(Cursor::readySoon);
     }
@@ -266,13 +267,14 @@ final class LeaderRole implements Role {
     }
 
     private void propose(LeaderEffect.ProposeIsr proposal) {
-        // Who joins is good news, and comes for thousands of partitions at a time.
+        // Log expansions at debug level: they are harmless, and occur for thousands of partitions
+        // at once.
         boolean shrinks = proposal.isr().size() < owner.view().image().isr().size();
         LOGGER.atLevel(shrinks ? Level.INFO : Level.DEBUG)
                 .addKeyValue("partition", context)
                 .addKeyValue("leaderEpoch", proposal.leaderEpoch())
                 .addKeyValue("isr", proposal.isr())
-                .log("in-sync replicas proposed");
+                .log("proposing ISR change");
         var command =
                 new ChangeIsr(
                         context.topicId(),
@@ -288,7 +290,8 @@ final class LeaderRole implements Role {
                                 context.shard().offer(() -> onDecided(id, outcome, failure)));
     }
 
-    /// The metadata that an accepted proposal changed is here before its outcome.
+    /// Handles the result of an ISR proposal. For an accepted proposal, the updated metadata
+    /// arrives before the result.
     private void onDecided(long proposalId, Outcome outcome, Throwable failure) {
         boolean accepted = failure == null && outcome instanceof Outcome.Accepted;
         if (ended) {
@@ -298,7 +301,7 @@ final class LeaderRole implements Role {
             LOGGER.atInfo()
                     .addKeyValue("partition", context)
                     .addKeyValue("outcome", failure == null ? outcome : failure.getMessage())
-                    .log("in-sync replicas not changed");
+                    .log("ISR change failed");
             owner.tickSoon();
         }
         keeper.guarded(() -> run(new LeaderEvent.IsrDecided(proposalId, accepted)));
@@ -310,7 +313,8 @@ final class LeaderRole implements Role {
         long end = log.logEndOffset();
         long start = log.logStartOffset();
         if (follower.isAccepted() && isForgotten(log, follower.nextOffset())) {
-            // Retention was quicker than the follower, which starts afresh.
+            // Retention has deleted the follower's next offset, so the follower must truncate fully
+            // and restart.
             follower.refuse(Errors.OFFSET_OUT_OF_RANGE, leaderEpoch());
         } else if (follower.isAccepted() && follower.nextOffset() < end && mayPass(follower)) {
             if (keeper.damage() == null
@@ -329,7 +333,7 @@ final class LeaderRole implements Role {
         return offset < start && offset < log.batchStart(start);
     }
 
-    /// Returns whether there were records.
+    /// Adds the follower's next records to the frame. Returns false if there are none.
     private boolean fill(Cursor follower, FrameDraft frame, PartitionLog log) {
         long from = follower.nextOffset();
         var batches = log.readWhole(from, bytesFor(follower, frame));
@@ -362,8 +366,9 @@ final class LeaderRole implements Role {
         }
     }
 
-    /// This node leads in spite of its damage, for nobody else could: it sends what is left, until
-    /// another is in sync and leads in its place. Returns whether there was something to send.
+    /// Sends the intact records of a corrupt log. This node leads despite the corruption because no
+    /// other replica could, and resigns once another replica is in sync. Returns false if there was
+    /// nothing to send.
     private boolean fillWithRemains(Cursor follower, FrameDraft frame, PartitionLog log) {
         long from = follower.nextOffset();
         var piece =
@@ -384,14 +389,15 @@ final class LeaderRole implements Role {
                 .addKeyValue("follower", follower.nodeId())
                 .addKeyValue("fromOffset", from)
                 .addKeyValue("toOffset", piece.nextOffset())
-                .log("a follower goes on without damaged records, which nobody else has");
+                .log("follower skips corrupt records that no other available replica has");
         frame.add(newsWithRecords(follower, log, piece.nextOffset()), piece.substitute());
         onFilled(follower, log, piece.nextOffset(), 0);
         return true;
     }
 
-    /// Whether somebody may have what is damaged here: a follower that has more leads as soon as it
-    /// is in sync, and nothing is lost. Replicas that are away are waited for, but not for ever.
+    /// Returns true if another replica may have the records that are corrupt here. A follower that
+    /// has them becomes the leader as soon as it is in sync, so nothing is lost. Disconnected
+    /// replicas are awaited only for a limited time.
     private boolean mayBeHadElsewhere(Cursor follower) {
         long damaged = Math.max(follower.nextOffset(), keeper.damage().fromOffset());
         long known = 1 + followers.stream().filter(Cursor::isAccepted).count();
@@ -411,8 +417,8 @@ final class LeaderRole implements Role {
                 : room;
     }
 
-    /// Whether the throttle lets records go to the follower now; if not, it is tried again when it
-    /// does.
+    /// Returns true if the throttle allows sending to the follower now. Otherwise schedules another
+    /// attempt for when it does.
     private boolean mayPass(Cursor follower) {
         long delayMs =
                 isBounded(follower) ? context.peers().sendingRate().delayMs(context.nowNanos()) : 0;

@@ -14,10 +14,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A partition as its followers' streams see it, in whatever role it is.
+/// Dispatches followers' requests to the replica's current role.
 ///
-/// A follower may have learned sooner than this node that this node leads: then it waits here until
-/// the metadata has come, and need not ask again.
+/// A follower may learn that this node is the leader before this node does. Its open request is
+/// then held until the metadata arrives, so that the follower need not retry.
 final class LeaderSide implements LedPartition {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderSide.class);
 
@@ -29,7 +29,7 @@ final class LeaderSide implements LedPartition {
     private record EarlyOpen(
             Cursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {}
 
-    /// @param role the replica's at the moment
+    /// @param role supplies the replica's current role
     LeaderSide(ReplicaContext context, LogKeeper keeper, Supplier<Role> role) {
         this.context = context;
         this.keeper = keeper;
@@ -65,7 +65,7 @@ final class LeaderSide implements LedPartition {
         }
     }
 
-    /// The partition has another role, or its leader another epoch.
+    /// Retries the held open requests after the role or the leader epoch has changed.
     void onRole() {
         if (!early.isEmpty()) {
             var waiting = early;
@@ -102,7 +102,7 @@ final class LeaderSide implements LedPartition {
     }
 
     @Override
-    @SuppressWarnings("CatchingUnchecked") // The other partitions of the frame have done nothing.
+    @SuppressWarnings("CatchingUnchecked") // A failure must not affect other partitions.
     public void fill(Cursor follower, FrameDraft frame) {
         if (!(role.get() instanceof LeaderRole leader)) {
             tell(follower, frame);
@@ -116,12 +116,12 @@ final class LeaderSide implements LedPartition {
             follower.refuse(Errors.KAFKA_STORAGE_ERROR, leader.leaderEpoch());
             keeper.survivesQuestion(e);
         } catch (RuntimeException | Error e) {
-            LOGGER.atError().addKeyValue("partition", context).setCause(e).log("nothing sent");
+            LOGGER.atError().addKeyValue("partition", context).setCause(e).log("failed to send records to a follower");
             follower.refuse(Errors.UNKNOWN_SERVER_ERROR, leader.leaderEpoch());
         }
     }
 
-    /// The refusal, when that is all there is to say.
+    /// Sends the pending rejection, if any, when this replica is not the leader.
     private void tell(Cursor follower, FrameDraft frame) {
         if (follower.isAnswerDue()) {
             frame.add(follower.news(role.get().leaderEpoch(), -1, -1, -1));

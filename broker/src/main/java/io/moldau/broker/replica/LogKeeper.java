@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One partition's log, opened at its first use, given up when the disk fails, and its flushes.
-/// Belongs to the partition's shard.
+/// Owns the log of one replica. It opens the log on first use, schedules flushes, and closes the
+/// log when the disk fails. Confined to the partition's shard thread.
 public final class LogKeeper {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogKeeper.class);
     private static final long REOPEN_AFTER_MS_MIN = 1_000;
@@ -30,28 +30,30 @@ public final class LogKeeper {
     private static final long FLUSH_AGAIN_MS = 500;
     private static final long FLUSH_TIMER_MS_MAX = 86_400_000;
 
-    /// Who hears of the log.
+    /// Receives the events of the log.
     interface Owner {
-        /// The log that was [awaited][LogKeeper#isAwaited()] can be used, if the disk lets it.
+        /// Called when the [asynchronous open][LogKeeper#isAwaited()] has finished. The log is now
+        /// usable unless the disk has failed.
         void onAwaited();
 
-        /// The log was opened; its end is what recovery left.
+        /// Called after the log was opened and recovered.
         void onOpened(PartitionLog log);
 
-        /// Records below [LogKeeper#promisedEnd()] became durable.
+        /// Called when the records below [LogKeeper#promisedEnd()] have become durable.
         void onFlushed();
 
-        /// The disk keeps more of the log start than before.
+        /// Called when the durable log start offset has advanced.
         void onLogStartStored();
 
-        /// The disk refused. The log is closed; a later use recovers it.
+        /// Called after a disk error has closed the log. A later access recovers it.
         ///
-        /// @param lost whether something that counted may be gone
+        /// @param lost whether acknowledged records may have been lost
         void onFailed(RuntimeException cause, boolean lost);
 
-        /// Some of the log's bytes are not what was written.
+        /// Called when corruption is detected in the log.
         ///
-        /// @param cut whether they are gone already; otherwise the log goes on with them
+        /// @param cut true if the corrupt records were already truncated, false if they are still
+        ///     in the log
         void onDamaged(LogDamage damage, boolean cut);
     }
 
@@ -89,14 +91,16 @@ public final class LogKeeper {
         this.opening = new OpeningAside(context, store, config, owner::onAwaited);
     }
 
-    /// Whether the log is being opened beside the shard, which begins when this is asked first.
-    /// Whoever cannot wait uses [#log()] all the same.
+    /// Returns true while the log is being opened on another thread. The first call starts the
+    /// open. A caller that cannot wait may still call [#log()].
     boolean isAwaited() {
         boolean mayOpen = failure == null || nowMs() >= reopenAtMs;
         return log == null && !deleted && mayOpen && opening.isAwaited();
     }
 
-    /// @throws KafkaStorageException the log cannot be opened, or failed a moment ago
+    /// Returns the log, opening it if necessary.
+    ///
+    /// @throws KafkaStorageException if the log cannot be opened or has failed recently
     public PartitionLog log() {
         if (log == null) {
             open();
@@ -110,13 +114,13 @@ public final class LogKeeper {
         }
         if (failure != null && nowMs() < reopenAtMs) {
             throw new KafkaStorageException(
-                    "the log of %s cannot be used: %s".formatted(name, failure.getMessage()),
+                    "the log of %s is unavailable: %s".formatted(name, failure.getMessage()),
                     failure);
         }
         try {
             var wanted = config.get();
             log = store.open(name, topicId, wanted);
-            if (!log.config().equals(wanted)) { // It was opened ahead, and they changed since.
+            if (!log.config().equals(wanted)) { // The config changed after the asynchronous open.
                 log.reconfigure(wanted);
             }
             directory = store.directoryOf(name);
@@ -125,11 +129,11 @@ public final class LogKeeper {
         } catch (UncheckedIOException e) {
             var trouble = store.onRefused(name, e);
             if (trouble != DiskTrouble.TOO_MANY_FILES) {
-                // On a disk that is only full all is still there, and counts.
+                // A disk that is merely full has lost no records.
                 giveUp(e, trouble == DiskTrouble.FAILED);
             }
             throw new KafkaStorageException(
-                    "the log of %s cannot be opened: %s".formatted(name, e.getMessage()), e);
+                    "failed to open the log of %s: %s".formatted(name, e.getMessage()), e);
         }
         promiseWhatWasFound();
         owner.onOpened(log);
@@ -141,7 +145,8 @@ public final class LogKeeper {
         }
     }
 
-    /// What an earlier process wrote and did not flush is no more durable for having been found.
+    /// Initializes the ackable end offset. Records that an earlier process wrote but did not flush
+    /// are not durable just because recovery found them.
     private void promiseWhatWasFound() {
         promisedEnd = log.logEndOffset();
         if (log.unflushedRecords() >= log.config().flushMessages()) {
@@ -158,17 +163,18 @@ public final class LogKeeper {
         return log != null;
     }
 
-    /// First offset that is left; −1 while the log cannot be read.
+    /// Returns the log start offset, or -1 while the log is not open.
     public long logStartOffset() {
         return log == null ? -1 : log.logStartOffset();
     }
 
-    /// The same, as far as the disk keeps it: no deleted record comes back from below it.
+    /// Returns the checkpointed log start offset, or -1 while the log is not open. Records below it
+    /// do not reappear after a crash.
     long durableStartOffset() {
         return log == null ? -1 : log.durableStartOffset();
     }
 
-    /// Has the disk keep the log start, if it does not yet.
+    /// Checkpoints the log start offset if it is not durable yet.
     void storeLogStart() {
         if (!storingStart && durableStartOffset() < logStartOffset()) {
             storingStart = true;
@@ -180,42 +186,44 @@ public final class LogKeeper {
     private void onLogStartStored(long asked) {
         storingStart = false;
         if (durableStartOffset() < Math.min(asked, logStartOffset())) {
-            shard.schedule(FLUSH_AGAIN_MS, this::storeLogStart); // The disk has refused.
+            shard.schedule(FLUSH_AGAIN_MS, this::storeLogStart); // The write failed.
             return;
         }
-        storeLogStart(); // It may have moved on.
+        storeLogStart(); // The offset may have advanced again.
         owner.onLogStartStored();
     }
 
-    /// Runs what may find the disk unwilling.
+    /// Runs a step that may fail with a storage error, and handles that error.
     public void guarded(Runnable step) {
         try {
             step.run();
         } catch (KafkaStorageException e) {
-            LOGGER.atDebug().addKeyValue("partition", name).setCause(e).log("log not to be had");
+            LOGGER.atDebug().addKeyValue("partition", name).setCause(e).log("log is unavailable");
         } catch (UncheckedIOException e) {
             fail(e);
         }
     }
 
-    /// Whether the disk has refused it, and it was not opened since. Any thread.
+    /// Returns true if the log has failed and was not reopened since. May be called from any
+    /// thread.
     public boolean hasFailed() {
         return failure != null;
     }
 
-    /// Its disk works again: the next use may try.
+    /// Cancels the reopen backoff, because the disk is online again.
     void onDiskBack() {
         reopenAtMs = nowMs();
     }
 
-    /// What of the log is not what was written; null when nothing is known of it. Any thread.
+    /// Returns the known corruption in the log, or null if there is none. May be called from any
+    /// thread.
     public @Nullable LogDamage damage() {
         return damage;
     }
 
-    /// Damage was found.
+    /// Handles detected corruption.
     ///
-    /// @param cut whether recovery has taken it away, with all that followed
+    /// @param cut whether recovery has already truncated the log at the corruption
     public void onDamage(LogDamage found, boolean cut) {
         var known = damage;
         if (known != null && !cut && known.fromOffset() <= found.fromOffset()) {
@@ -223,7 +231,7 @@ public final class LogKeeper {
         }
         if (known != null && cut && known.fromOffset() >= found.fromOffset()) {
             damage = null;
-            return; // Recovery has taken away what was known.
+            return; // Recovery has truncated the known corruption.
         }
         LOGGER.atError()
                 .addKeyValue("partition", name)
@@ -232,7 +240,7 @@ public final class LogKeeper {
                 .addKeyValue("offset", found.fromOffset())
                 .addKeyValue("reason", found.reason())
                 .addKeyValue("cut", cut)
-                .log("log is damaged");
+                .log("log corruption detected");
         store.onDamage();
         if (!cut) {
             damage = found;
@@ -240,15 +248,15 @@ public final class LogKeeper {
         owner.onDamaged(found, cut);
     }
 
-    /// Nobody counts on what was damaged any more.
+    /// Tells the log that the cluster no longer relies on the records that were corrupt.
     void onDamageKnown() {
         if (log != null) {
             log.onLossKnown();
         }
     }
 
-    /// Nobody leads in a later epoch than `newest` yet. Where the log has one all the same, that is
-    /// damage.
+    /// Repairs the leader epoch cache. No leader has had an epoch later than `newest`, so a later
+    /// epoch in the log is corruption.
     void mendEpochs(int newest) {
         var rotten = log().mendEpochs(newest);
         if (rotten != null) {
@@ -256,30 +264,30 @@ public final class LogKeeper {
         }
     }
 
-    /// See [Repair]; another replica sends again what was damaged.
+    /// Truncates the corrupt records so that they are replicated again; see [Repair].
     void repair() {
         Repair.of(this, damage);
         damage = null;
         store.onRepaired();
     }
 
-    /// How much room the disk has for more records.
+    /// Returns the free space level of the log's disk.
     public Room room() {
         return directory == null ? store.room(name) : directory.room();
     }
 
-    /// Why producers are refused for want of room.
+    /// Returns the error message for produce requests that are rejected for lack of disk space.
     public String fullSentence() {
         return store.directoryOf(name).problem();
     }
 
-    /// Records below it are as durable here as `flush.messages` asks for: so far this replica
-    /// counts.
+    /// Returns the offset below which records are as durable as `flush.messages` requires. This
+    /// replica may acknowledge records up to this offset.
     public long promisedEnd() {
         return promisedEnd;
     }
 
-    /// Something was appended: it counts now, or after a flush.
+    /// Handles an append. The new records become ackable either immediately or after a flush.
     public void onAppended(int bytes) {
         directory.onWritten(bytes);
         if (log.unflushedRecords() >= log.config().flushMessages()) {
@@ -288,13 +296,13 @@ public final class LogKeeper {
         }
         promisedEnd = log.logEndOffset();
         if (!flushing && log.flushDue(clock.wallMs())) {
-            startFlush(); // A segment was closed: what recovery must read stays bounded.
+            startFlush(); // A segment was rolled. Flushing it bounds the work of recovery.
         } else {
             setFlushTimer();
         }
     }
 
-    /// Nothing waits longer than `flush.ms`, also where nothing comes after it.
+    /// Ensures that records are flushed within `flush.ms`, even if no further append follows.
     private void setFlushTimer() {
         long delayMs = log.config().flushMs();
         if (delayMs <= FLUSH_TIMER_MS_MAX && !flushTimed) {
@@ -306,7 +314,7 @@ public final class LogKeeper {
     private void onFlushTimer() {
         flushTimed = false;
         if (log != null && log.unflushedRecords() > 0) {
-            flushOverdue = flushing; // The one under way may have begun too early.
+            flushOverdue = flushing; // The flush in progress may not cover the latest records.
             startFlush();
         }
     }
@@ -328,9 +336,9 @@ public final class LogKeeper {
         startFreshAt(offset);
     }
 
-    /// Asks for a flush unless one is under way; its end starts the next one if more has come
-    /// meanwhile.
-    @SuppressWarnings("CatchingUnchecked") // Whatever it is, who waits for the flush hears of it.
+    /// Starts a flush unless one is in progress. When a flush completes, it starts the next one if
+    /// more records need it.
+    @SuppressWarnings("CatchingUnchecked") // Every failure must reach the delayed requests.
     public void startFlush() {
         if (flushing || log == null) {
             return;
@@ -338,7 +346,7 @@ public final class LogKeeper {
         FlushTicket ticket;
         try {
             ticket = log.beginFlush();
-        } catch (UncheckedIOException refused) { // There is something to write before.
+        } catch (UncheckedIOException refused) { // Starting a flush writes to disk.
             store.onRefused(name, refused);
             shard.schedule(FLUSH_AGAIN_MS, this::startFlush);
             return;
@@ -361,7 +369,7 @@ public final class LogKeeper {
     private void onFlushed(PartitionLog flushed, FlushTicket ticket, RuntimeException refused) {
         flushing = false;
         if (!flushed.equals(log)) {
-            return; // It failed meanwhile, or was deleted.
+            return; // The log failed or was deleted during the flush.
         }
         if (refused != null) {
             onNotFlushed(ticket, refused);
@@ -397,10 +405,10 @@ public final class LogKeeper {
         }
     }
 
-    /// Removes the files.
+    /// Deletes the log's files.
     void delete() {
         opening.stop();
-        reopenAtMs = nowMs(); // Refused a moment ago, it may have been opened ahead since.
+        reopenAtMs = nowMs(); // A recently failed log may have been opened asynchronously since.
         try {
             store.delete(name, log());
         } finally {
@@ -410,11 +418,11 @@ public final class LogKeeper {
         }
     }
 
-    /// The disk refused an append or a read, which leave the log as it was: it goes on where only
-    /// room or descriptors are missing, and is given up otherwise. One that met damage stays open,
-    /// to be repaired when this replica does not count any more.
+    /// Handles a failed append or read, which leaves the log unchanged. The log stays in use if
+    /// only disk space or file descriptors are lacking, and is failed on any other error. A corrupt
+    /// log stays open, and is repaired once this replica has left the ISR and ELR.
     ///
-    /// @return whether it goes on
+    /// @return true if the error is transient and the log stays in use
     public boolean survives(RuntimeException refusal) {
         if (refusal instanceof DamagedLogException damaged) {
             onDamage(damaged.damage(), false);
@@ -428,9 +436,9 @@ public final class LogKeeper {
         return false;
     }
 
-    /// The disk refused a question, or a step that may have got half-way.
+    /// Handles a failed query, or a failed step that may have been partly performed.
     ///
-    /// @return whether the log goes on
+    /// @return true if the log stays open
     public boolean survivesQuestion(RuntimeException refusal) {
         if (refusal instanceof DamagedLogException damaged) {
             onDamage(damaged.damage(), false);
@@ -445,7 +453,8 @@ public final class LogKeeper {
         return false;
     }
 
-    /// The disk refused in the middle of something: what is in memory may not be what is on disk.
+    /// Fails the log after an error in the middle of an operation, when the in-memory state may
+    /// differ from the disk.
     public void fail(RuntimeException cause) {
         if (cause instanceof DamagedLogException damaged) {
             onDamage(damaged.damage(), false);
@@ -458,7 +467,7 @@ public final class LogKeeper {
     private void tell(RuntimeException cause) {
         var directory = store.directoryOf(name);
         if (directory != null && !directory.isOnline()) {
-            LOGGER.atDebug().addKeyValue("partition", name).log("its directory is offline");
+            LOGGER.atDebug().addKeyValue("partition", name).log("log failed: data directory is offline");
         } else {
             LOGGER.atError().addKeyValue("partition", name).setCause(cause).log("log failed");
         }
@@ -469,7 +478,7 @@ public final class LogKeeper {
             tell(cause);
         }
         long nowMs = nowMs();
-        // Soon after it failed, and then at ever longer intervals.
+        // Reopen soon after the first failure, then back off exponentially.
         boolean lasted = log != null && nowMs - openedAtMs > REOPEN_AFTER_MS_MAX;
         long afterMs = lasted ? REOPEN_AFTER_MS_MIN : reopenAfterMs;
         reopenAtMs = nowMs + afterMs;

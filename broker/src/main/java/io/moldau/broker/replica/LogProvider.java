@@ -12,18 +12,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Where the logs of a node's replicas lie. Any thread.
+/// Provides the logs of this node's replicas. Thread-safe.
 public interface LogProvider {
-    /// Opens a log, and recovers or makes it where that is needed.
+    /// Opens a log, recovering or creating it if necessary.
     ///
-    /// @throws UncheckedIOException the disk refused, or the directory is offline
+    /// @throws UncheckedIOException on a disk error, or if the data directory is offline
     PartitionLog open(TopicPartition name, Uuid topicId, LogConfig config);
 
-    /// Has the same done beside the shards, so that [#open] need not wait for the disk. What the
-    /// disk refuses is for [#open] to tell.
+    /// Opens a log on a background thread, so that [#open] does not block on the disk. Disk errors
+    /// are left for [#open] to report.
     ///
-    /// @param isWanted asked at the last moment: whether the log is still this node's
-    /// @param done runs afterwards, beside the shards
+    /// @param isWanted checked just before opening: whether the replica is still assigned to this
+    ///     node
+    /// @param done runs afterwards, normally on the background thread
     void openAhead(
             TopicPartition name,
             Uuid topicId,
@@ -31,42 +32,45 @@ public interface LogProvider {
             BooleanSupplier isWanted,
             Runnable done);
 
-    /// The directory that holds the log; null before its first use.
+    /// Returns the data directory of the log, or null before its first use.
     @Nullable DataDir directoryOf(TopicPartition name);
 
-    /// How much room the log's disk has for more of it.
+    /// Returns the free space level of the log's disk.
     Room room(TopicPartition name);
 
-    /// Runs what waits for the log's disk, beside the shards.
+    /// Returns the executor for tasks that block on the log's disk, which must not run on a shard
+    /// thread.
     Executor flusher(TopicPartition name);
 
-    /// Has the disk keep where the log starts. One write serves all logs that ask meanwhile.
+    /// Checkpoints the log start offset. One write serves all logs that request it concurrently.
     ///
-    /// @param done runs afterwards, beside the shards: [PartitionLog#durableStartOffset()] says
-    ///   what came of it
+    /// @param done runs afterwards, on a background thread; [PartitionLog#durableStartOffset()]
+    ///     shows whether the write succeeded
     void storeLogStart(TopicPartition name, Runnable done);
 
-    /// Some of the log has become durable.
+    /// Called after a flush of the log has completed.
     void onFlushed(TopicPartition name);
 
-    /// What the log's disk meant when it refused. If it is broken or full, that is looked into.
+    /// Classifies a disk error of the log. If the disk seems to have failed or to be full, triggers
+    /// a check of the data directory.
     DiskTrouble onRefused(TopicPartition name, Throwable refusal);
 
-    /// Damage was found in a log.
+    /// Records that corruption was detected in a log.
     void onDamage();
 
-    /// A damaged log was cut, to be fetched again.
+    /// Records that a corrupt log was truncated in order to be replicated again.
     void onRepaired();
 
-    /// Forgets a log whose disk failed; the next [#open] recovers it.
+    /// Discards the in-memory state of a log whose disk failed. The next [#open] recovers the log.
     void abandon(TopicPartition name, PartitionLog log);
 
     /// Closes a log and keeps its files for an operator; the next [#open] creates an empty log.
     void setAside(TopicPartition name, PartitionLog log, String reason);
 
-    /// Removes a log's files.
+    /// Deletes a log's files.
     void delete(TopicPartition name, PartitionLog log);
 
-    /// The log is none of this node's any more, whether its files could be removed or not.
+    /// Unregisters a log that is no longer assigned to this node, whether or not its files could be
+    /// deleted.
     void forget(TopicPartition name);
 }

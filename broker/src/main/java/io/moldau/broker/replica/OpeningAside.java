@@ -3,8 +3,8 @@ package io.moldau.broker.replica;
 import io.moldau.log.LogConfig;
 import java.util.function.Supplier;
 
-/// Has a replica's log opened, or made, by a thread that may wait for the disk, so that the shard
-/// finds it open. Belongs to the replica's shard.
+/// Opens or creates a replica's log on a background thread, so that the shard thread does not block
+/// on the disk. Confined to the replica's shard thread.
 final class OpeningAside {
     private final ReplicaContext context;
     private final LogProvider store;
@@ -14,7 +14,7 @@ final class OpeningAside {
     private boolean ended;
     private volatile boolean unwanted;
 
-    /// @param onEnd runs when the log is open, or the disk has refused it
+    /// @param onEnd runs when the open has succeeded or failed
     OpeningAside(
             ReplicaContext context, LogProvider store, Supplier<LogConfig> config, Runnable onEnd) {
         this.context = context;
@@ -23,7 +23,7 @@ final class OpeningAside {
         this.onEnd = onEnd;
     }
 
-    /// Whether to wait for it; the first one to ask begins it.
+    /// Returns true until the open has finished. The first call starts it.
     boolean isAwaited() {
         if (!ended && !underWay) {
             underWay = true;
@@ -43,12 +43,12 @@ final class OpeningAside {
         onEnd.run();
     }
 
-    /// The log was given up: its next opening may take long.
+    /// Resets the opener after the log has failed, because the next open may be slow.
     void onGivenUp() {
         ended = false;
     }
 
-    /// The log is about to be deleted, and must not be made after that.
+    /// Cancels a pending open. The log is about to be deleted and must not be created afterwards.
     void stop() {
         unwanted = true;
     }

@@ -3,7 +3,7 @@ package io.moldau.broker.replica;
 import io.moldau.broker.replication.NodeEpochs;
 import io.moldau.metadata.PartitionImage;
 
-/// What one image of the metadata says of a partition and of the nodes that keep it.
+/// The state of a partition and the epochs of its replicas' nodes, taken from one metadata image.
 ///
 /// @param minIsr `min.insync.replicas` of the topic
 public record PartitionView(PartitionImage image, NodeEpochs nodes, int minIsr) {

@@ -9,52 +9,56 @@ import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 
-/// What the partitions need of the other nodes.
+/// The operations that replicas need from the rest of the cluster.
 public interface Peers {
-    /// Whether this process is known to the others. Until then the metadata may show the node's
-    /// former life: as the leader that it was it would give offsets again that its disk has lost,
-    /// in an epoch in which others have them.
+    /// Returns true once this process is registered with the cluster. Until then the metadata may
+    /// describe the node's previous incarnation. If the node resumed that leadership, it would
+    /// reassign offsets that its disk has lost, in an epoch in which other replicas already have
+    /// records at those offsets.
     default boolean knowThisNode() {
         return true;
     }
 
-    /// From now on the partition is told of streams to that node. On its shard.
+    /// Subscribes the partition to the stream to the leader's node. Must run on the partition's
+    /// shard thread.
     void follow(int leaderId, FollowedPartition partition);
 
     void unfollow(int leaderId, FollowedPartition partition);
 
-    /// Has the cluster decide who is in sync.
+    /// Submits an ISR change to the metadata quorum.
     CompletableFuture<Outcome> changeIsr(ChangeIsr command);
 
-    /// Has the cluster go on without this node's replica, which cannot be used; another one leads
-    /// if it may. Nothing is asked for that would change nothing.
+    /// Asks the quorum to remove this node's unusable replica from the ISR and to elect another
+    /// leader if one is eligible. Sends nothing if the command would have no effect.
     ///
-    /// @param lost whether something that counted may be gone
-    /// @param renewing whether this node, where no other may lead, is to lead in a new epoch
+    /// @param lost whether acknowledged records may have been lost
+    /// @param renewing whether this node needs a new leader epoch if no other replica can lead
     void giveUp(Uuid topicId, int partition, boolean lost, boolean renewing);
 
     ReplicationSettings settings();
 
-    /// What leaders and followers are made by.
+    /// Returns the factory of the leader and follower state machines.
     default ReplicaCores cores() {
         return ReplicaCores.PRODUCTION;
     }
 
-    /// What may catch up only so fast.
+    /// Returns the quotas for out-of-sync replicas.
     ReplicationQuotas quotas();
 
-    /// What this node sends to those who catch up, of partitions that [#quotas()] bound.
+    /// Returns the throttle for records that this node sends to out-of-sync followers of the
+    /// partitions that [#quotas()] lists.
     ByteRate sendingRate();
 
-    /// What it takes as one who catches up.
+    /// Returns the throttle for records that this node receives as an out-of-sync follower.
     ByteRate takingRate();
 
-    /// Nodes registered, were fenced, moved or went. On the thread that applies the metadata.
+    /// Called when nodes have registered, been fenced, changed address or been removed. Runs on the
+    /// thread that applies metadata.
     void onNodesChanged(ClusterImage before, ClusterImage after);
 
     ByteRate UNBOUNDED = new ByteRate(() -> Long.MAX_VALUE, 0);
 
-    /// A node that cannot be reached and reaches nobody.
+    /// The peers of a node that is not connected to the cluster.
     Peers NONE =
             new Peers() {
                 @Override
@@ -64,12 +68,12 @@ public interface Peers {
 
                 @Override
                 public void follow(int leaderId, FollowedPartition partition) {
-                    // When there are peers, everyone is told.
+                    // All replicas are notified when peers become available.
                 }
 
                 @Override
                 public void unfollow(int leaderId, FollowedPartition partition) {
-                    // Nothing was followed.
+                    // There are no subscriptions.
                 }
 
                 @Override
@@ -80,7 +84,7 @@ public interface Peers {
 
                 @Override
                 public void giveUp(Uuid topicId, int partition, boolean lost, boolean renewing) {
-                    // Nobody else could lead. With peers it is asked for again.
+                    // No other node could lead. The request is repeated once peers are available.
                 }
 
                 @Override
@@ -105,7 +109,7 @@ public interface Peers {
 
                 @Override
                 public void onNodesChanged(ClusterImage before, ClusterImage after) {
-                    // Nobody is dialled.
+                    // There are no connections to update.
                 }
             };
 }

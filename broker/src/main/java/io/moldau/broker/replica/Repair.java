@@ -6,7 +6,8 @@ import io.moldau.log.segment.LogDamage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes away what is damaged of a log, and all behind it. Belongs to the partition's shard.
+/// Truncates a log at its first corrupt record, so that the rest is replicated again. Must run on
+/// the partition's shard thread.
 final class Repair {
     private static final Logger LOGGER = LoggerFactory.getLogger(Repair.class);
 
@@ -21,8 +22,8 @@ final class Repair {
                     .addKeyValue("partition", log.partition())
                     .addKeyValue("fromOffset", Math.max(from, start))
                     .addKeyValue("logEndOffset", log.logEndOffset())
-                    .log("damaged records are fetched again");
-            if (from < start) { // What is cut goes, and not what lies before it.
+                    .log("truncating corrupt records to replicate them again");
+            if (from < start) { // Truncation would keep corruption below the log start offset.
                 keeper.startFreshAt(start);
             } else {
                 keeper.truncateTo(from);
@@ -31,13 +32,13 @@ final class Repair {
             LOGGER.atWarn()
                     .addKeyValue("partition", log.partition())
                     .setCause(unreadable)
-                    .log("the whole log is fetched again");
+                    .log("log is unreadable; truncating fully to replicate it again");
             keeper.startFreshAt(start);
         }
     }
 
-    /// No checksum covers how large a batch says it is. Where damage seems to lie at the log's end,
-    /// it is the last batch that leads to the wrong place.
+    /// Returns the offset to truncate to. The checksum does not cover a batch's length field, so
+    /// corruption that appears at the log end means that the length of the last batch is wrong.
     private static long damagedFrom(PartitionLog log, LogDamage damage) {
         long end = log.logEndOffset();
         long from = log.soundEndBefore(damage);

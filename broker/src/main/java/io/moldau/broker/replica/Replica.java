@@ -15,8 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
-/// One replica of a partition, on this node: its log, the role that the metadata gives it, and how
-/// far its records are committed. Belongs to its shard, except where said.
+/// This node's replica of a partition: its log, its role and its high watermark. Confined to the
+/// replica's shard thread, except where noted.
 public final class Replica {
     private final ReplicaContext context;
     private final ReplicaListener listener;
@@ -24,8 +24,8 @@ public final class Replica {
     private final HighWatermark highWatermark;
     private final RoleKeeper roles;
 
-    /// @param config the log's settings at the moment
-    /// @param view what the metadata says first
+    /// @param config supplies the current log config
+    /// @param view the initial metadata
     public Replica(
             ReplicaContext context,
             LogProvider store,
@@ -43,58 +43,59 @@ public final class Replica {
         return keeper;
     }
 
-    /// Whether records may be appended by clients, and asked for by anyone.
+    /// Returns true if this replica is the active leader, which accepts appends and serves all
+    /// reads.
     public boolean leads() {
         return roles.role().leads();
     }
 
-    /// Whether it has another node's records, and more of them come.
+    /// Returns true if this replica is an active follower.
     public boolean follows() {
         return roles.role() instanceof FollowerRole;
     }
 
-    /// The epoch in which the partition's leader leads, as far as this replica has heard.
+    /// Returns the partition's leader epoch as of this replica's current role.
     public int leaderEpoch() {
         return roles.role().leaderEpoch();
     }
 
-    /// What the metadata last said. Any thread.
+    /// Returns the latest metadata. May be called from any thread.
     public PartitionView view() {
         return roles.view();
     }
 
-    /// As its followers' streams see it. Any thread.
+    /// Returns the entry point for followers' streams. May be called from any thread.
     public LedPartition leaderSide() {
         return roles.leaderSide();
     }
 
-    /// Records below this offset are committed and may be read.
+    /// Returns the offset below which records are committed and readable.
     ///
-    /// @throws KafkaStorageException the log cannot be opened
+    /// @throws KafkaStorageException if the log cannot be opened
     public long highWatermark() {
         keeper.log();
         return highWatermark.offset();
     }
 
-    /// Whether a leader can tell where the log ends for consumers: a new one must learn first what
-    /// was committed before it.
+    /// Returns true if the high watermark may be reported to consumers. A new leader must first
+    /// catch up with what earlier leaders committed.
     public boolean knowsItsHighWatermark() {
         return !(roles.role() instanceof LeaderRole leader) || leader.knowsItsHighWatermark();
     }
 
-    /// Appends what a client sent; this replica leads.
+    /// Appends a client's records. This replica must be the leader.
     ///
-    /// @throws KafkaStorageException the log cannot be opened
-    /// @throws UncheckedIOException the disk refused; see [LogKeeper#survives]
+    /// @throws KafkaStorageException if the log cannot be opened
+    /// @throws UncheckedIOException on a disk error; see [LogKeeper#survives]
     public AppendResult append(ByteBuffer records, AppendMode mode) {
         long nowMs = context.clock().wallMs();
         return noted(keeper.log().append(records, mode, leaderEpoch(), nowMs));
     }
 
-    /// Ends a producer's transaction in this partition; this replica leads.
+    /// Appends a transaction marker. This replica must be the leader.
     ///
-    /// @throws KafkaStorageException as [#append]
-    /// @throws UncheckedIOException as [#append]
+    /// @throws KafkaStorageException see [#append]
+    /// @throws UncheckedIOException see [#append]
     public AppendResult appendMarker(EndMarker marker) {
         long nowMs = context.clock().wallMs();
         return noted(keeper.log().appendMarker(marker, leaderEpoch(), nowMs));
@@ -109,16 +110,17 @@ public final class Replica {
         return result;
     }
 
-    /// Has the log's folder made, so that a new topic is on disk before its first record.
+    /// Creates the log directory asynchronously, so that a new topic exists on disk before its
+    /// first record.
     public void makeLog() {
         var _ = keeper.isAwaited();
     }
 
-    /// The log's start was moved up: the disk is to keep it, and the followers hear of it.
+    /// Checkpoints a new log start offset and, on the leader, propagates it to the followers.
     public void onLogStart() {
         Invariant.check(
                 keeper.logStartOffset() <= highWatermark.offset(),
-                "records below %s are deleted, those below %s are committed",
+                "log start offset %s exceeds high watermark %s",
                 keeper.logStartOffset(),
                 highWatermark.offset());
         keeper.storeLogStart();
@@ -127,21 +129,23 @@ public final class Replica {
         }
     }
 
-    /// Whether the leader may send a reader to another node, which has what is at `offset`.
+    /// Returns true if this replica is the leader and may redirect a consumer to `node`, because
+    /// that node can serve `offset`.
     public boolean mayReadAt(int node, long offset) {
         return roles.role() instanceof LeaderRole leader && leader.mayReadAt(node, offset);
     }
 
-    /// Below it no replica in sync has records any more, nor will after a crash; -1 while some of
-    /// them has not said.
+    /// Returns the lowest durable log start offset of all replicas in the ISR or ELR. None of them
+    /// has records below it, even after a crash. Returns -1 while one of them has not reported its
+    /// offset.
     public long lowWatermark() {
         return roles.role() instanceof LeaderRole leader
                 ? leader.lowWatermark()
                 : keeper.durableStartOffset();
     }
 
-    /// Whether the next news of the metadata may be that this node leads, or is so already and the
-    /// shard has yet to come to it.
+    /// Returns true if the next metadata update may make this node the leader, or if the latest one
+    /// did and the shard has not applied it yet.
     public boolean mayLeadSoon() {
         var image = view().image();
         boolean named = image.leader() == context.nodeId();
@@ -149,7 +153,7 @@ public final class Replica {
         return !roles.isEnded() && !(named && heard);
     }
 
-    /// Whether it should lead, and its disk does not let it.
+    /// Returns true if this node is the elected leader but is offline because of its disk.
     public boolean isKeptFromLeading() {
         return view().image().leader() == context.nodeId()
                 && roles.role() instanceof Role.Offline
@@ -157,28 +161,28 @@ public final class Replica {
                 && !roles.isEnded();
     }
 
-    /// The metadata says something new, and [#obey()] follows. Any thread.
+    /// Stores new metadata, which [#obey()] applies later. May be called from any thread.
     public void onNews(PartitionView next) {
         roles.onNews(next);
     }
 
-    /// Takes the role that the latest news give it.
+    /// Transitions to the role that the latest metadata assigns.
     public void obey() {
         keeper.guarded(roles::take);
     }
 
-    /// Time has passed.
+    /// Runs the periodic checks.
     public void tick() {
         roles.tick();
     }
 
-    /// There are other nodes now.
+    /// Called when the other nodes have become available.
     public void meetPeers() {
         roles.meetPeers();
     }
 
-    /// The disk of its data directory works, or has room, as it did not before; or the other way
-    /// round.
+    /// Called when the replica's data directory has gone online or offline, or its free space level
+    /// has changed.
     public void onDisk(DataDir directory) {
         if (directory.isOnline()) {
             keeper.onDiskBack();
@@ -188,15 +192,15 @@ public final class Replica {
         }
     }
 
-    /// The partition is none of this node's any more. Its files stay until [#delete].
+    /// Stops a replica that is no longer assigned to this node. Its files remain until [#delete].
     public void end() {
         roles.end();
     }
 
-    /// Removes the files.
+    /// Deletes the replica's files.
     ///
-    /// @throws KafkaStorageException the log cannot be opened
-    /// @throws UncheckedIOException the disk refused
+    /// @throws KafkaStorageException if the log cannot be opened
+    /// @throws UncheckedIOException on a disk error
     public void delete() {
         keeper.delete();
     }
@@ -236,7 +240,8 @@ public final class Replica {
 
         @Override
         public void onFailed(RuntimeException cause, boolean lost) {
-            // Before the role ends, which would tell them no more than that nobody leads here.
+            // Notify before the role ends, or delayed requests would get NOT_LEADER_OR_FOLLOWER
+            // instead of the cause.
             listener.onLogFailed(cause.getMessage());
             roles.onLogFailed(lost);
         }

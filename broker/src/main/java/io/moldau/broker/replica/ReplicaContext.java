@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/// Which replica it is, and what of its node it uses. None of it changes but the peers, whom a node
-/// meets some time after its start.
+/// The identity of a replica and the node services that it uses. Only the peers change, because
+/// they become available some time after startup.
 ///
-/// @param shard the thread that the replica belongs to
+/// @param shard the shard whose thread owns the replica
 public record ReplicaContext(
         int nodeId,
         TopicPartition name,
@@ -26,12 +26,12 @@ public record ReplicaContext(
         return clock.monotonicNanos();
     }
 
-    /// For durations: replication's time.
+    /// Returns the monotonic time that replication uses for durations.
     long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
     }
 
-    /// For logs.
+    /// Returns the partition name, for log messages.
     @Override
     public String toString() {
         return name.toString();

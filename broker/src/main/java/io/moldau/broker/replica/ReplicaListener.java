@@ -1,30 +1,32 @@
 package io.moldau.broker.replica;
 
-/// Who has to do with a replica's clients, and hears what becomes of it. On the replica's shard.
+/// Receives the events of a replica that affect client requests. Called on the replica's shard
+/// thread.
 public interface ReplicaListener {
-    /// The replica has another role, and nothing was done in it yet.
+    /// Called when the replica has a new role, before that role starts.
     ///
-    /// @param led whether it led in the last one
+    /// @param led whether the replica was the leader in its previous role
     void onRoleTaken(boolean led);
 
-    /// The role has begun, and may be acted in.
+    /// Called when the new role has started and can serve requests.
     void onRoleBegun();
 
-    /// Records below `offset` are committed; before, those below `before` were.
+    /// Called when the high watermark has advanced from `before` to `offset`.
     void onCommitted(long before, long offset);
 
-    /// Records below [LogKeeper#promisedEnd()] became durable.
+    /// Called when the records below [LogKeeper#promisedEnd()] have become durable.
     void onFlushed();
 
-    /// So much was appended, by a client or from the leader, and does not count yet.
+    /// Called when uncommitted bytes were appended by a client or replicated from the leader.
     void onBytesAppended(int bytes);
 
-    /// Fewer replicas are in sync than `min.insync.replicas` asks for.
+    /// Called when the ISR is smaller than `min.insync.replicas`.
     void onTooFewInSync();
 
-    /// A follower has more than before, or has forgotten records, or need not count any more.
+    /// Called when a follower's log end offset or log start offset may have advanced, or a follower
+    /// may have left the ISR or ELR.
     void onFollowersMoved();
 
-    /// The log was given up. Its role ends next.
+    /// Called when the log has failed, just before the role ends.
     void onLogFailed(String why);
 }

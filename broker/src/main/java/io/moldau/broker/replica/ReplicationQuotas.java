@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/// How fast replicas out of sync may catch up, so that moving partitions leaves room for clients.
-/// By Kafka's settings, as `kafka-reassign-partitions --throttle` sets them.
+/// Limits the rate at which out-of-sync replicas catch up, so that reassignments leave bandwidth
+/// for clients. Uses the Kafka configs that `kafka-reassign-partitions --throttle` sets.
 ///
-/// @param overridesOf a topic's own settings, by its name
-/// @param leaderRate `leader.replication.throttled.rate`, bytes a second
-/// @param followerRate `follower.replication.throttled.rate`, bytes a second
+/// @param overridesOf returns the config overrides for a topic name
+/// @param leaderRate `leader.replication.throttled.rate`, in bytes per second
+/// @param followerRate `follower.replication.throttled.rate`, in bytes per second
 public record ReplicationQuotas(
         Function<String, Map<String, String>> overridesOf,
         LongSupplier leaderRate,
@@ -21,12 +21,12 @@ public record ReplicationQuotas(
     private static final String LEADER = "leader.replication.throttled.replicas";
     private static final String FOLLOWER = "follower.replication.throttled.replicas";
 
-    /// Whether `nodeId`, as a leader of the partition, counts what it sends.
+    /// Returns true if `nodeId` is throttled as the leader of the partition.
     boolean boundsLeader(String topic, int partition, int nodeId) {
         return names(overridesOf.apply(topic).get(LEADER), partition, nodeId);
     }
 
-    /// Whether `nodeId`, as a follower of the partition, counts what it takes.
+    /// Returns true if `nodeId` is throttled as a follower of the partition.
     boolean boundsFollower(String topic, int partition, int nodeId) {
         return names(overridesOf.apply(topic).get(FOLLOWER), partition, nodeId);
     }

@@ -4,11 +4,12 @@ import io.moldau.broker.disk.Room;
 import io.moldau.metadata.PartitionImage;
 import java.util.function.Supplier;
 
-/// How this node makes way where its disk does not let it keep a partition: it leaves the in-sync
-/// replicas at once, and another leads if one may. Belongs to the partition's shard.
+/// Handles a replica whose log has failed, is corrupt or is on a full disk. The replica leaves the
+/// ISR immediately, and resigns leadership if another replica is eligible. Confined to the
+/// partition's shard thread.
 ///
-/// The cluster is asked again with every tick for as long as that would change something, for
-/// whoever may lead can come back later than the disk went.
+/// The request is repeated on every tick for as long as it would have an effect, because an
+/// eligible replica may come back only after the disk has failed.
 final class Retreat {
     private static final int NONE = -1;
 
@@ -18,22 +19,24 @@ final class Retreat {
     private boolean failed;
     private int failedEpoch = NONE;
 
-    /// The last in which this node may have told its leader of records that it has no more.
+    /// The last leader epoch in which this replica may have acknowledged records that it no longer
+    /// has.
     private int doubtfulEpoch = NONE;
 
-    /// In which it first left the lead to another for want of room; none while there is room.
+    /// The leader epoch in which this replica first tried to resign because its disk was full, or
+    /// [#NONE] while the disk has space.
     private int crowdedEpoch = NONE;
 
-    /// @param view what the metadata says by now
+    /// @param view supplies the latest metadata
     Retreat(ReplicaContext context, LogKeeper keeper, Supplier<PartitionView> view) {
         this.context = context;
         this.keeper = keeper;
         this.view = view;
     }
 
-    /// The log was given up.
+    /// Called when the log has failed.
     ///
-    /// @param mayHaveLost whether something that counted may be gone
+    /// @param mayHaveLost whether acknowledged records may have been lost
     void onFailed(Role role, boolean mayHaveLost) {
         failed = true;
         if (mayHaveLost) {
@@ -44,7 +47,7 @@ final class Retreat {
         }
     }
 
-    /// Some of the log is not what was written, and may have been acknowledged.
+    /// Called when the log has corrupt records, which may have been acknowledged.
     void onDamaged() {
         doubt();
         var image = view.get().image();
@@ -57,32 +60,35 @@ final class Retreat {
         doubtfulEpoch = Math.max(doubtfulEpoch, view.get().image().leaderEpoch());
     }
 
-    /// It is open again, and this node has a part in the partition.
+    /// Called when the log is usable again and the replica has become a leader or follower.
     void onUsable() {
         failed = false;
         doubtfulEpoch = NONE;
         keeper.onDamageKnown();
     }
 
-    /// Whether the node must not do its part now. Nobody leads twice in one epoch: what it finds in
-    /// its log may not be what it told its followers, and they could not see that. And nobody cuts
-    /// what is damaged, or follows without what it lost, while it still counts.
+    /// Returns true if this replica must stay offline. It must not resume leadership in the epoch
+    /// in which its log failed: recovery may have changed the log, and followers cannot detect
+    /// divergence within one epoch. A follower whose log is corrupt or has lost records must leave
+    /// the ISR and ELR before it truncates or replicates again.
     boolean forbids(PartitionImage image) {
         return image.leader() == context.nodeId()
                 ? image.leaderEpoch() == failedEpoch || isUnheard()
                 : isFull() || (isDoubtful() && counts(image));
     }
 
-    /// Whether a leader may still believe what this node told it of records that are gone, and name
-    /// it in sync. It does not in the next epoch.
+    /// Returns true if the leader may still rely on this replica's acknowledgements of lost
+    /// records, and could add the replica to the ISR because of them. Acknowledgements do not carry
+    /// over to the next leader epoch.
     boolean isBelieved(PartitionImage image) {
         return image.leader() != context.nodeId()
                 && image.leader() != PartitionImage.NO_LEADER
                 && image.leaderEpoch() <= doubtfulEpoch;
     }
 
-    /// Whether this node may have been elected for records that it has no more: it followed when it
-    /// met the damage, and the cluster made it the leader before it heard of that.
+    /// Returns true if this replica may have been elected on the strength of records that it no
+    /// longer has. It was a follower when it detected the loss, and was elected before the quorum
+    /// learned of it.
     private boolean isUnheard() {
         return doubtfulEpoch > failedEpoch;
     }
@@ -99,7 +105,7 @@ final class Retreat {
         return keeper.room() == Room.CRITICAL;
     }
 
-    /// Asks the cluster to go on without this replica, if that is due.
+    /// Asks the quorum to remove this replica from the ISR, if that is needed.
     void tick(Role role) {
         if (!isFull()) {
             crowdedEpoch = NONE;
@@ -124,8 +130,9 @@ final class Retreat {
                 .giveUp(context.topicId(), context.name().partition(), isDoubtful(), renewing);
     }
 
-    /// Whoever led since has no more room than this node. Without an end to it the lead would go to
-    /// and fro as fast as the cluster decides.
+    /// Returns true if this replica is the leader again after it tried to resign because of a full
+    /// disk, which means that the other replicas have no more space. It then stays the leader.
+    /// Otherwise leadership would move back and forth as fast as the quorum commits.
     private boolean isBackForWantOfOthers(PartitionImage image) {
         if (failed || isDoubtful()) {
             return false;

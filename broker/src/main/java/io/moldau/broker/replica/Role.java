@@ -1,29 +1,30 @@
 package io.moldau.broker.replica;
 
-/// What this node is to a partition at the moment. Belongs to the partition's shard.
+/// The current role of this node's replica of a partition. Confined to the partition's shard
+/// thread.
 sealed interface Role permits Role.Offline, Role.Lone, LeaderRole, FollowerRole {
-    /// The epoch in which the partition's leader leads, this node or another.
+    /// Returns the partition's leader epoch, whichever node is the leader.
     int leaderEpoch();
 
-    /// Records may be appended by clients, and asked for by anyone.
+    /// Returns true if the replica accepts appends and serves all reads in this role.
     boolean leads();
 
-    /// More records count on this replica: they were appended, or became durable.
+    /// Called after an append or a flush, either of which may have advanced the ackable end offset.
     void onPromised();
 
-    /// The role has become the partition's.
+    /// Called once this role has become the replica's current role.
     void begin(PartitionView view);
 
-    /// The metadata says something new, and the role remains.
+    /// Called for a metadata change that does not end the role.
     void onMetadata(PartitionView view);
 
-    /// Time has passed.
+    /// Runs the periodic checks.
     void tick();
 
-    /// Nothing is done in this role any more.
+    /// Ends the role. It performs no further work.
     void end();
 
-    /// No leader is known, or the log cannot be used.
+    /// The role of a replica whose partition has no known leader or whose log is unusable.
     record Offline(int leaderEpoch) implements Role {
         @Override
         public boolean leads() {
@@ -32,31 +33,32 @@ sealed interface Role permits Role.Offline, Role.Lone, LeaderRole, FollowerRole 
 
         @Override
         public void onPromised() {
-            // Nobody waits for this replica.
+            // No request waits for an offline replica.
         }
 
         @Override
         public void begin(PartitionView view) {
-            // It is none.
+            // There is nothing to start.
         }
 
         @Override
         public void onMetadata(PartitionView view) {
-            // Another role begins.
+            // Every metadata change replaces this role.
         }
 
         @Override
         public void tick() {
-            // The partition itself tries again.
+            // The role manager retries the transition.
         }
 
         @Override
         public void end() {
-            // Nothing was begun.
+            // There is nothing to stop.
         }
     }
 
-    /// This node keeps the only replica: what it has is committed.
+    /// The role of the only replica of a partition. Its records are committed as soon as they are
+    /// ackable.
     record Lone(int leaderEpoch, LogKeeper keeper, HighWatermark highWatermark) implements Role {
         @Override
         public boolean leads() {
@@ -78,17 +80,17 @@ sealed interface Role permits Role.Offline, Role.Lone, LeaderRole, FollowerRole 
 
         @Override
         public void onMetadata(PartitionView view) {
-            // Nothing of it matters to a replica that is alone.
+            // No such change affects a sole replica.
         }
 
         @Override
         public void tick() {
-            // Nobody else to watch.
+            // There are no followers to check.
         }
 
         @Override
         public void end() {
-            // Nothing was begun.
+            // There is nothing to stop.
         }
     }
 }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The role of this node for one partition, and how one follows the other. Belongs to the
-/// partition's shard.
+/// Holds the role of one replica and performs the transitions between roles. Confined to the
+/// partition's shard thread.
 final class RoleKeeper implements RoleOwner {
     private static final Logger LOGGER = LoggerFactory.getLogger(RoleKeeper.class);
     private static final int NO_EPOCH = -1;
@@ -47,13 +47,13 @@ final class RoleKeeper implements RoleOwner {
         return new Role.Lone(image.leaderEpoch(), keeper, highWatermark);
     }
 
-    /// Any thread.
+    /// May be called from any thread.
     @Override
     public PartitionView view() {
         return view;
     }
 
-    /// The metadata says something new, and [#take()] comes to it later. Any thread.
+    /// Stores new metadata, which [#take()] applies later. May be called from any thread.
     void onNews(PartitionView next) {
         view = next;
     }
@@ -66,12 +66,13 @@ final class RoleKeeper implements RoleOwner {
         return leaderSide;
     }
 
-    /// Whether the partition is no more.
+    /// Returns true if the replica was removed from this node.
     boolean isEnded() {
         return ended;
     }
 
-    /// The latest epoch in which anybody can have written to the log that is opened now.
+    /// Returns the latest leader epoch in which any leader can have written to the log that is
+    /// being opened.
     int newestEpoch() {
         if (taking != null) {
             return taking.image().leaderEpoch();
@@ -79,7 +80,8 @@ final class RoleKeeper implements RoleOwner {
         return role.leads() ? role.leaderEpoch() : view.image().leaderEpoch();
     }
 
-    /// Takes the role that the metadata gives this node by now, if it has not got it yet.
+    /// Transitions to the role that the latest metadata assigns, or updates the current role if it
+    /// continues.
     void take() {
         if (ended) {
             return;
@@ -88,7 +90,7 @@ final class RoleKeeper implements RoleOwner {
         var last = role;
         check(
                 next.image().leaderEpoch() >= last.leaderEpoch(),
-                "leader epoch %s after %s",
+                "leader epoch %s is lower than the previous epoch %s",
                 next.image().leaderEpoch(),
                 last.leaderEpoch());
         if (goesOn(last, next.image())) {
@@ -119,7 +121,8 @@ final class RoleKeeper implements RoleOwner {
         listener.onRoleTaken(last.leads());
     }
 
-    /// Whether no other node can lead: this is the only replica, or leads in spite of its damage.
+    /// Returns true if no other replica can lead: this is the only replica, or it leads despite
+    /// corruption.
     boolean standsAlone() {
         return role instanceof Role.Lone || (role.leads() && keeper.damage() != null);
     }
@@ -147,10 +150,10 @@ final class RoleKeeper implements RoleOwner {
         }
         if (image.leader() != context.nodeId() && keeper.isAwaited()) {
             return new Role.Offline(
-                    image.leaderEpoch()); // Nobody asks a follower for anything yet.
+                    image.leaderEpoch()); // No request needs the follower yet.
         }
         try {
-            keeper.log(); // Only now it is known whether it is damaged.
+            keeper.log(); // Corruption is known only once the log is open.
             if (retreat.forbids(image) || retreat.isBelieved(image)) {
                 return new Role.Offline(image.leaderEpoch());
             }
@@ -158,12 +161,12 @@ final class RoleKeeper implements RoleOwner {
                 return new LeaderRole(context, keeper, highWatermark, this, listener, image);
             }
             if (keeper.damage() != null) {
-                keeper.repair(); // It does not count, and another leads.
+                keeper.repair(); // It is outside the ISR and ELR, and another node leads.
                 highWatermark.onCut();
             }
             return new FollowerRole(context, keeper, highWatermark, this, listener, image);
         } catch (KafkaStorageException e) {
-            LOGGER.atWarn().addKeyValue("partition", context).setCause(e).log("replica is offline");
+            LOGGER.atWarn().addKeyValue("partition", context).setCause(e).log("replica is offline: log is unavailable");
             return new Role.Offline(image.leaderEpoch());
         }
     }
@@ -174,19 +177,21 @@ final class RoleKeeper implements RoleOwner {
                 && image.replicas().getFirst() == context.nodeId();
     }
 
-    /// The log is open beside the shard: a role may have waited for it.
+    /// Called when the asynchronous open has finished. A role transition may have been waiting for
+    /// it.
     void onLogAwaited() {
         keeper.guarded(role instanceof Role.Offline ? this::take : keeper::log);
     }
 
-    /// There are peers now, with whom this node leads and follows.
+    /// Called when the other nodes have become available, so that this replica can lead or follow.
     void meetPeers() {
         if (role instanceof Role.Offline) {
             keeper.guarded(this::take);
         }
     }
 
-    /// Time has passed. A replica whose disk had failed tries again.
+    /// Runs the periodic checks. A replica that is offline after a disk failure retries its
+    /// transition.
     void tick() {
         keeper.guarded(() -> {
             if (!(role instanceof Role.Offline)) {
@@ -208,9 +213,10 @@ final class RoleKeeper implements RoleOwner {
         context.shard().schedule(Math.max(SOON_MS, delayMs), this::tick);
     }
 
-    /// The disk failed. A lone replica needs no other to go on when the disk is back.
+    /// Takes the replica offline after a log failure. A sole replica keeps its role, because it can
+    /// resume without any other node once the disk is back.
     ///
-    /// @param lost whether something that counted may be gone
+    /// @param lost whether acknowledged records may have been lost
     void onLogFailed(boolean lost) {
         if (!(role instanceof Role.Lone) && !ended) {
             retreat.onFailed(role, lost);
@@ -218,10 +224,11 @@ final class RoleKeeper implements RoleOwner {
         }
     }
 
-    /// Some of the log is not what was written. A lone replica shows what is left of it.
+    /// Takes the replica offline after corruption was detected. A sole replica keeps serving the
+    /// intact records.
     void onLogDamaged() {
         if (role instanceof Role.Lone) {
-            keeper.onDamageKnown(); // There is nobody to hear of it.
+            keeper.onDamageKnown(); // There is no other replica to inform.
         } else if (!ended) {
             retreat.onDamaged();
             goOffline();
@@ -233,8 +240,8 @@ final class RoleKeeper implements RoleOwner {
         onRoom(Room.CRITICAL);
     }
 
-    /// The disk has so much room for more records: a follower takes none without, and a leader has
-    /// another lead.
+    /// Handles a change of the free space level. On a full disk, a follower stops replicating and a
+    /// leader resigns.
     void onRoom(Room room) {
         if (ended) {
             return;
@@ -250,7 +257,7 @@ final class RoleKeeper implements RoleOwner {
 
     private void goOffline() {
         if (taking != null) {
-            return; // What comes of that is just being looked at.
+            return; // The transition in progress takes the failure into account.
         }
         var last = role;
         last.end();
@@ -259,7 +266,7 @@ final class RoleKeeper implements RoleOwner {
         retreat.tick(role);
     }
 
-    /// The partition is no more.
+    /// Ends the current role permanently, because the replica was removed from this node.
     void end() {
         role.end();
         role = new Role.Offline(role.leaderEpoch());

@@ -1,16 +1,16 @@
 package io.moldau.broker.replica;
 
-/// What a role may ask of the replica whose role it is.
+/// The operations that a role needs from its replica.
 interface RoleOwner {
-    /// What the metadata says by now; the role may not have been told yet.
+    /// Returns the latest metadata, which the role may not have received yet.
     PartitionView view();
 
-    /// Has the role [Role#tick] soon: replication asked for a moment's patience.
+    /// Schedules a [Role#tick] soon, so that the state machine can retry after its backoff.
     void tickSoon();
 
-    /// The same, in at least so long.
+    /// Schedules a [Role#tick] after at least `delayMs`.
     void tickIn(long delayMs);
 
-    /// The disk has no room for more records of the leader.
+    /// Reports that the disk has no space for more records from the leader.
     void onFull();
 }

@@ -1,12 +1,14 @@
-/// One replica's life on one node: to lead, to follow, to give up, to come back.
+/// The lifecycle of one replica on one node: leading, following, leaving the ISR after a failure,
+/// and rejoining it.
 ///
-/// What lives here: the role that the metadata gives a replica and how one follows the other, its
-/// log from the first use on, flushes included, what is done when the disk refuses, fills or lies,
-/// and up to where its records are committed. What it may touch: the log, replication's cores and
-/// streams, shards; all else through four interfaces: [LogProvider] for where logs lie, [Peers] for
-/// the other nodes and what the cluster decides, [PartitionView] for the metadata, and
-/// [ReplicaListener] for those who serve clients. Who calls it: `broker.partition`, on the
-/// partition's shard.
+/// The package contains the roles that the metadata assigns and the transitions between them, the
+/// opening and flushing of the log, the handling of failed disks, full disks and corruption, and
+/// the high watermark.
+///
+/// It uses the log, the replication state machines and streams, and shards. Everything else is
+/// behind four types: [LogProvider] for log storage, [Peers] for the other nodes and metadata
+/// commands, [PartitionView] for the metadata, and [ReplicaListener] for delayed client requests.
+/// `broker.partition` calls it on the partition's shard thread.
 @NullMarked
 package io.moldau.broker.replica;
 

@@ -2,29 +2,30 @@ package io.moldau.broker.replication;
 
 import java.nio.ByteBuffer;
 
-/// What a follower of a partition wants done, in this order.
+/// An action that the follower state machine requests. The caller performs effects in order.
 public sealed interface FollowerEffect {
-    /// Asks the leader for records; takes the place of what was opened in the session before.
+    /// Requests records from the leader. Replaces any earlier open request in the session.
     ///
-    /// @param lastFetchedEpoch of the record before `fetchOffset`; -1 when there is none
+    /// @param lastFetchedEpoch the epoch of the record before `fetchOffset`, or -1 if there is none
     record Open(long session, int leaderEpoch, long fetchOffset, int lastFetchedEpoch)
             implements FollowerEffect {}
 
-    /// Writes the batches behind the log's end. [FollowerEvent.Appended] tells when that is done.
+    /// Appends the batches to the log. The caller reports completion with [FollowerEvent.Appended].
     record Append(ByteBuffer records) implements FollowerEffect {}
 
-    /// Takes away the records from `offset` on.
+    /// Removes the records at and after `offset`.
     record TruncateTo(long offset) implements FollowerEffect {}
 
-    /// Takes away everything; the next record has `offset`.
+    /// Removes all records and restarts the log at `offset`.
     record StartFreshAt(long offset) implements FollowerEffect {}
 
-    /// Tells the leader how far this log goes, as durable as the topic asks for.
+    /// Reports to the leader the offset below which records are as durable as the topic requires.
     record Acknowledge(long session, long logEndOffset) implements FollowerEffect {}
 
-    /// Records below `offset` are committed. Falls only behind a truncation, with the log's end.
+    /// Sets the high watermark. It decreases only after a truncation, together with the log end
+    /// offset.
     record HighWatermark(long offset) implements FollowerEffect {}
 
-    /// Records below `offset` may go.
+    /// Advances the log start offset.
     record LogStart(long offset) implements FollowerEffect {}
 }

@@ -3,30 +3,31 @@ package io.moldau.broker.replication;
 import io.moldau.metadata.PartitionImage;
 import java.nio.ByteBuffer;
 
-/// What happens to a follower of a partition. A session is one stream to the leader's node; of
-/// several openings in it only the last one counts, and answers to others do not arrive here.
+/// An input of the follower state machine. A session is one stream to the leader's node. Only the
+/// latest open request in a session is valid, and responses to earlier ones are not delivered as
+/// events.
 public sealed interface FollowerEvent {
-    /// The metadata says something new about the partition.
+    /// The partition's metadata has changed.
     record MetadataChanged(PartitionImage image) implements FollowerEvent {}
 
-    /// There is a stream to the node that leads.
+    /// A stream to the leader's node was established.
     ///
-    /// @param session a number that no other stream of this node has
+    /// @param session an id that is unique among this node's streams
     record Connected(long session) implements FollowerEvent {}
 
     record Disconnected(long session) implements FollowerEvent {}
 
-    /// Records come from `fromOffset` on.
+    /// The leader accepted the open request and sends records starting at `fromOffset`.
     record Accepted(long session, long fromOffset) implements FollowerEvent {}
 
     /// See [LeaderEffect.Truncate].
     record Diverged(long session, int epoch, long endOffset) implements FollowerEvent {}
 
-    /// News of the leader, with records or without.
+    /// An update from the leader, with or without records.
     ///
-    /// @param leaderEndOffset end of the leader's log
-    /// @param records whole batches that follow the log's end; good until the step's effects are
-    ///   carried out
+    /// @param leaderEndOffset the leader's log end offset
+    /// @param records whole batches that continue the log; valid until the effects of this step
+    ///     have been performed
     record Received(
             long session,
             int leaderEpoch,
@@ -36,17 +37,17 @@ public sealed interface FollowerEvent {
             ByteBuffer records)
             implements FollowerEvent {}
 
-    /// What was to be appended is in the log, or more of it is as durable as the topic asks for.
+    /// The requested append has completed, or a flush has advanced the ackable end offset.
     record Appended() implements FollowerEvent {
         public static final Appended EVENT = new Appended();
     }
 
-    /// The leader refused, or ended what was opened.
+    /// The leader rejected the open request or stopped serving it.
     ///
-    /// @param leaderEpoch as the refusing node knows it
+    /// @param leaderEpoch the leader epoch known to the rejecting node
     record Fenced(long session, int leaderEpoch) implements FollowerEvent {}
 
-    /// Time has passed.
+    /// A periodic event that drives timeouts and retries.
     record Tick() implements FollowerEvent {
         public static final Tick EVENT = new Tick();
     }

@@ -1,6 +1,6 @@
 package io.moldau.broker.replication;
 
-/// How far one follower is, as its leader knows it.
+/// The leader's view of one follower's replication progress.
 final class FollowerProgress {
     static final long NO_SESSION = -1;
     static final long UNKNOWN = -1;
@@ -19,7 +19,7 @@ final class FollowerProgress {
     private long markOffset;
     private long markMs;
 
-    /// @param caughtUpMs when it is taken to have been at the leader's end
+    /// @param caughtUpMs the time at which the follower is assumed to have last been caught up
     FollowerProgress(int node, long caughtUpMs) {
         this.node = node;
         this.caughtUpMs = caughtUpMs;
@@ -34,27 +34,31 @@ final class FollowerProgress {
         return session;
     }
 
-    /// Acknowledged in this leader epoch; [#UNKNOWN] until then.
+    /// Returns the log end offset that the follower has acknowledged in this leader epoch, or
+    /// [#UNKNOWN].
     long logEndOffset() {
         return logEndOffset;
     }
 
-    /// The same of where its log starts.
+    /// Returns the log start offset that the follower has reported in this leader epoch, or
+    /// [#UNKNOWN].
     long logStartOffset() {
         return logStartOffset;
     }
 
-    /// In the ISR, as the metadata last said.
+    /// Returns true if the follower is in the ISR according to the latest metadata.
     boolean inIsr() {
         return inIsr;
     }
 
-    /// In the ISR, or perhaps by now.
+    /// Returns true if the follower is in the ISR or in a proposed ISR that may have been
+    /// committed. Kafka calls this the maximal ISR.
     boolean maybeInIsr() {
         return maybeInIsr;
     }
 
-    /// It came back without records that it once had acknowledged: its disk has lost them.
+    /// Returns true if the follower's log ends below `committed`. For an ISR member, this means
+    /// that its disk has lost records that it had acknowledged.
     boolean hasLost(long committed) {
         return accepted && Math.max(openedAt, logEndOffset) < committed;
     }
@@ -68,7 +72,8 @@ final class FollowerProgress {
         maybeInIsr = true;
     }
 
-    /// What it opens with is where its log ends, not what it promises: it acknowledges that next.
+    /// Resets the progress for a new open request. The fetch offset is the follower's log end
+    /// offset, which may not be durable, so it is not an acknowledgement. That follows separately.
     void onOpened(long newNodeEpoch, long newSession) {
         nodeEpoch = newNodeEpoch;
         session = newSession;
@@ -95,14 +100,15 @@ final class FollowerProgress {
         return accepted;
     }
 
-    /// @param leaderEnd where the leader's log ends by now
+    /// @param leaderEnd the leader's current log end offset
     void onAcknowledged(long offset, long leaderEnd, long nowMs) {
         logEndOffset = Math.max(logEndOffset, offset);
         if (logEndOffset >= leaderEnd) {
             caughtUpMs = nowMs;
             markOffset = Long.MAX_VALUE;
         } else if (logEndOffset >= markOffset) {
-            // It has what was the end then. Under steady load it never has what is the end now.
+            // The follower has reached what was the leader's log end offset at the time of the
+            // mark. Under steady load, it never reaches the current one.
             caughtUpMs = Math.max(caughtUpMs, markMs);
             mark(leaderEnd, nowMs);
         } else if (markOffset == Long.MAX_VALUE) {
@@ -114,7 +120,7 @@ final class FollowerProgress {
         logStartOffset = offset;
     }
 
-    /// The leader's log grew from `endBefore`.
+    /// Called when the leader's log has grown. `endBefore` is its previous log end offset.
     void onLeaderAppended(long endBefore, long nowMs) {
         if (accepted && logEndOffset >= endBefore) {
             caughtUpMs = nowMs;

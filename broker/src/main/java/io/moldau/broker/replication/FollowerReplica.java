@@ -22,26 +22,27 @@ import io.moldau.metadata.PartitionImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A follower of one partition, under whatever leaders come.
+/// The state machine of a follower of one partition. It persists across leader epochs.
 ///
-/// It opens itself at the leader with the end of its log and the epoch of its last record. Where
-/// that is no part of the leader's log, the leader tells how far its own last epoch in common goes;
-/// the follower cuts there and opens again, until the leader accepts. It cuts nothing else, and
-/// never because of a high watermark.
+/// The follower sends the leader an open request with its log end offset and the epoch of its last
+/// record. If that position is not in the leader's log, the leader responds with the end offset of
+/// its latest epoch that is not newer than the follower's. The follower truncates there and opens
+/// again, until the leader accepts. It truncates for no other reason, and never to a high
+/// watermark.
 ///
-/// Source: KIP-101, KIP-279 and KIP-320.
+/// See KIP-101, KIP-279 and KIP-320.
 public class FollowerReplica {
     private static final List<FollowerEffect> NOTHING = List.of();
     private static final long NO_SESSION = -1;
 
     private enum State {
-        /// No stream.
+        /// There is no stream to the leader.
         ALONE,
-        /// Asked, and not answered.
+        /// An open request is in flight.
         OPENING,
-        /// Records come.
+        /// The leader has accepted the open request and sends records.
         FOLLOWING,
-        /// Refused; to be tried again.
+        /// The open request was rejected and will be retried.
         REFUSED
     }
 
@@ -69,7 +70,7 @@ public class FollowerReplica {
         this.highWatermark = log.highWatermark();
     }
 
-    /// Takes one step. The caller carries out the effects in their order.
+    /// Handles one event. The caller performs the effects in order.
     public List<FollowerEffect> step(FollowerEvent event, long nowMs) {
         return switch (event) {
             case Received received -> onReceived(received);
@@ -100,7 +101,7 @@ public class FollowerReplica {
         leaderEpoch = image.leaderEpoch();
         if (image.leader() != leader) {
             leader = image.leader();
-            to(State.ALONE, nowMs); // The stream goes to another node.
+            to(State.ALONE, nowMs); // The stream leads to the previous leader.
             session = NO_SESSION;
         }
         return session == NO_SESSION ? NOTHING : open(nowMs);
@@ -125,15 +126,14 @@ public class FollowerReplica {
 
     private Open openAt(long fetchOffset, long nowMs) {
         to(State.OPENING, nowMs);
-        // Not the log's latest epoch: an epoch that this node led and wrote nothing in has left one
-        // there
-        // of which there is no record.
+        // Do not use the log's latest epoch: if this node was the leader in an epoch without
+        // appends, the log has that epoch but no record of it.
         return new Open(session, leaderEpoch, fetchOffset, log.epochBefore(fetchOffset));
     }
 
     private List<FollowerEffect> onAccepted(long fromOffset, long nowMs) {
         to(State.FOLLOWING, nowMs);
-        // What another leader said of these is no measure for a log that may have been cut since.
+        // Offsets from a previous leader do not apply to a log that may have been truncated since.
         leaderHighWatermark = 0;
         leaderLogStart = 0;
         leaderEndOffset = -1;
@@ -141,7 +141,7 @@ public class FollowerReplica {
             acknowledged = promisedEndOffset();
             return List.of(new Acknowledge(session, acknowledged));
         }
-        // The leader's log starts behind the end of this one.
+        // The leader's log starts after the end of this log.
         highWatermark = fromOffset;
         acknowledged = fromOffset;
         return List.of(
@@ -160,11 +160,12 @@ public class FollowerReplica {
                     new Open(session, leaderEpoch, event.endOffset(), -1));
         }
         long end = log.logEndOffset();
-        // Batches go as a whole: an epoch ends within one where the log start lay there.
+        // Truncate whole batches only. An epoch can end inside a batch if the log start offset was
+        // there.
         long target =
                 log.batchStart(Math.min(truncationOffset(event.epoch(), event.endOffset()), end));
         if (target >= end) {
-            to(State.REFUSED, nowMs); // The leader may see it otherwise when it is asked again.
+            to(State.REFUSED, nowMs); // The leader may respond differently to a retry.
             return NOTHING;
         }
         var effects = new ArrayList<FollowerEffect>(3);
@@ -181,8 +182,9 @@ public class FollowerReplica {
         return openAt(target, nowMs);
     }
 
-    /// The leader's `epoch` ends at `endOffset` there. What is here of later epochs is not there,
-    /// and neither is what is here of that epoch beyond the offset.
+    /// Returns the truncation offset, given that `epoch` ends at `endOffset` on the leader. The
+    /// leader has neither the local records of later epochs nor the local records of that epoch
+    /// beyond `endOffset`.
     long truncationOffset(int epoch, long endOffset) {
         var here = log.endOffsetFor(epoch);
         return here.endOffset() < 0 ? endOffset : Math.min(endOffset, here.endOffset());
@@ -202,14 +204,15 @@ public class FollowerReplica {
                 : caughtUpTo(log.logEndOffset());
     }
 
-    /// Tells what is new since the last time, which is nothing for most calls without records.
+    /// Returns the effects for offsets that have advanced since the last call. Most calls without
+    /// records return none.
     private List<FollowerEffect> caughtUpTo(long logEndOffset) {
         if (state != State.FOLLOWING) {
             return NOTHING;
         }
         long promised = promisedEndOffset();
         long committed = Math.min(leaderHighWatermark, logEndOffset);
-        // Whatever the leader says: what is not committed is not forgotten.
+        // Never delete uncommitted records, whatever the leader's log start offset is.
         long start = Math.min(leaderLogStart, Math.max(committed, highWatermark));
         boolean acknowledges = promised > acknowledged;
         boolean commits = committed > highWatermark;
@@ -226,7 +229,7 @@ public class FollowerReplica {
         if (forgets) {
             effects.add(new LogStart(start));
         }
-        if (acknowledges || forgets) { // The leader is told where the log starts, too.
+        if (acknowledges || forgets) { // The ack also reports the log start offset.
             effects.add(new Acknowledge(session, promised));
         }
         if (commits) {
@@ -235,12 +238,13 @@ public class FollowerReplica {
         return effects;
     }
 
-    /// The leader commits what this replica acknowledges.
+    /// Returns the offset to acknowledge. The leader commits based on it, so it must not exceed the
+    /// log end offset.
     private long promisedEndOffset() {
         long promised = log.promisedEndOffset();
         check(
                 promised <= log.logEndOffset(),
-                "%s is acknowledged, the log ends at %s",
+                "ackable end offset %s exceeds log end offset %s",
                 promised,
                 log.logEndOffset());
         return promised;
@@ -276,8 +280,8 @@ public class FollowerReplica {
         return highWatermark;
     }
 
-    /// How many records the leader has beyond this log, as it last said; -1 when it has said
-    /// nothing yet.
+    /// Returns the lag in offsets behind the leader's last reported log end offset, or -1 if that
+    /// is unknown.
     public long lag() {
         return state == State.FOLLOWING && leaderEndOffset >= 0
                 ? Math.max(0, leaderEndOffset - log.logEndOffset())

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the leader knows of its ISR, and what it asks for.
+/// Tracks the ISR on the leader and proposes changes to it.
 ///
-/// One proposal is under way at a time. The partition epoch guards each of them: it dies with the
-/// epoch that it names. Until that is over, every proposal made in it may come true, even one that
-/// was refused, for an older copy of it may still arrive; hence whoever was proposed counts as a
-/// member until the epoch rises. After a proposal that came to nothing, the next one raises the
-/// epoch, if only by naming the ISR as it is.
+/// At most one proposal is in flight. A proposal is valid only in the partition epoch that it
+/// names. Until that epoch ends, any proposal made in it may still commit, even a rejected one,
+/// because an earlier copy of it may still arrive. Every proposed replica is therefore treated as
+/// an ISR member until the partition epoch increases. After a failed proposal, the next one
+/// increases the epoch, even if it only proposes the current ISR.
 class IsrKeeper {
     private static final long NONE = -1;
 
@@ -36,7 +36,7 @@ class IsrKeeper {
         this.image = image;
     }
 
-    /// Returns whether the image is a newer one: then all proposals are settled.
+    /// Returns true if the image has a newer partition epoch, which resolves all earlier proposals.
     boolean onImage(PartitionImage newImage) {
         if (newImage.partitionEpoch() <= image.partitionEpoch()) {
             return false;
@@ -61,12 +61,13 @@ class IsrKeeper {
         return image.elr().contains(node);
     }
 
-    /// True if the node has registered anew since it sent this.
+    /// Returns true if the follower's node has registered again since it sent the request.
     boolean isStale(FollowerOpened event) {
         return event.nodeEpoch() < nodes.epochOf(event.node());
     }
 
-    /// An accepted one stays under way until the image shows it.
+    /// Handles the result of a proposal. An accepted proposal stays in flight until the image
+    /// reflects it.
     void onDecided(long proposalId, boolean accepted, long nowMs) {
         if (proposalId == pendingId && !accepted) {
             giveUp(nowMs);
@@ -79,7 +80,7 @@ class IsrKeeper {
         notBeforeMs = nowMs + settings.retryMs();
     }
 
-    /// The change to ask for now; null when there is none, or another one is under way.
+    /// Returns the ISR change to propose now, or null if none is due or a proposal is in flight.
     @Nullable ProposeIsr proposal(LeaderReplica leader, FollowerProgress[] followers, long nowMs) {
         if (pendingId != NONE && nowMs - pendingSinceMs > settings.answerTimeoutMs()) {
             giveUp(nowMs);
@@ -110,7 +111,7 @@ class IsrKeeper {
         if (follower.inIsr()) {
             return leader.staysInSync(follower, nowMs);
         }
-        // One that is too slow to stay would leave again at once.
+        // A follower that is too slow to stay in the ISR would be removed again immediately.
         return leader.isInThatLife(follower, epoch)
                 && leader.mayJoin(follower)
                 && leader.keepsUp(follower, nowMs);

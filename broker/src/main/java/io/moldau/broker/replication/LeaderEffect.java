@@ -4,26 +4,29 @@ import io.moldau.metadata.MetadataCommand.IsrMember;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What the leader of a partition wants done, in this order.
+/// An action that the leader state machine requests. The caller performs effects in order.
 public sealed interface LeaderEffect {
-    /// Records are pushed to the follower from `fromOffset` on. Where that is above what the
-    /// follower asked for, the records between are gone.
+    /// Starts sending records to the follower at `fromOffset`. If that is above the follower's
+    /// fetch offset, the records in between were deleted.
     record Accept(int node, long session, long fromOffset) implements LeaderEffect {}
 
-    /// The follower's log is not a part of this one: here its last epoch is `epoch` at most, and
-    /// that ends at `endOffset`. Nothing is pushed; the follower cuts and opens again. With epoch
-    /// -1 nothing of its last epoch is left here, and it starts afresh at `endOffset`.
+    /// Tells the follower that its log has diverged. `epoch` is the leader's latest epoch that is
+    /// not newer than the follower's last epoch, and it ends at `endOffset`. No records are sent;
+    /// the follower truncates and opens again. An epoch of -1 means that the leader has no records
+    /// of the follower's last epoch left, and the follower restarts with an empty log at
+    /// `endOffset`.
     record Truncate(int node, long session, int epoch, long endOffset) implements LeaderEffect {}
 
-    /// Nothing is pushed, or nothing more.
+    /// Rejects the follower's open request, or stops sending to it.
     ///
-    /// @param leaderEpoch as this node knows it
+    /// @param leaderEpoch the leader epoch known to this node
     record Refuse(int node, long session, Errors why, int leaderEpoch) implements LeaderEffect {}
 
-    /// Records below `offset` are committed. Never falls.
+    /// Advances the high watermark. It never decreases.
     record HighWatermark(long offset) implements LeaderEffect {}
 
-    /// Has the cluster told who is in sync. Whatever comes of it, [LeaderEvent.IsrDecided] says so.
+    /// Submits an ISR change to the quorum. The caller reports every outcome with
+    /// [LeaderEvent.IsrDecided].
     record ProposeIsr(long proposalId, int leaderEpoch, int partitionEpoch, List<IsrMember> isr)
             implements LeaderEffect {}
 }

@@ -2,20 +2,20 @@ package io.moldau.broker.replication;
 
 import io.moldau.metadata.PartitionImage;
 
-/// What happens to the leader of a partition.
+/// An input of the leader state machine.
 public sealed interface LeaderEvent {
-    /// The log's end has moved, or more of it has become as durable as the topic asks for.
+    /// The log end offset or the ackable end offset has advanced.
     record Appended() implements LeaderEvent {
         public static final Appended EVENT = new Appended();
     }
 
-    /// A follower asks for records.
+    /// A follower requests records.
     ///
-    /// @param nodeEpoch of the follower's registration, as it told itself
-    /// @param session of this opening: a number that no other opening at this node has
-    /// @param leaderEpoch in which the follower believes this node to lead
-    /// @param fetchOffset the end of its log
-    /// @param lastFetchedEpoch of the record before `fetchOffset`; -1 when there is none
+    /// @param nodeEpoch the node epoch that the follower reported
+    /// @param session an id that is unique among the open requests at this node
+    /// @param leaderEpoch the leader epoch known to the follower
+    /// @param fetchOffset the follower's log end offset
+    /// @param lastFetchedEpoch the epoch of the record before `fetchOffset`, or -1 if there is none
     record FollowerOpened(
             int node,
             long nodeEpoch,
@@ -25,27 +25,27 @@ public sealed interface LeaderEvent {
             int lastFetchedEpoch)
             implements LeaderEvent {}
 
-    /// The follower has everything below `logEndOffset`, as durable as the topic asks for, and
-    /// nothing below `logStartOffset`.
+    /// The follower has all records below `logEndOffset`, as durable as the topic requires, and
+    /// none below `logStartOffset`.
     record Acknowledged(int node, long session, long logEndOffset, long logStartOffset)
             implements LeaderEvent {}
 
-    /// What was opened is no more.
+    /// The follower closed the partition, or its stream was disconnected.
     record FollowerLost(int node, long session) implements LeaderEvent {}
 
-    /// The metadata says something new about the partition, the nodes or the topic's settings. All
-    /// three are of one image.
+    /// The metadata of the partition, the nodes or the topic's config has changed. All three values
+    /// come from the same image.
     ///
     /// @param minIsr `min.insync.replicas` of the topic
     record MetadataChanged(PartitionImage image, NodeEpochs nodes, int minIsr)
             implements LeaderEvent {}
 
-    /// What came of a proposal.
+    /// The result of an ISR proposal.
     ///
-    /// @param accepted false if it was refused, and also if nobody knows
+    /// @param accepted false if the proposal was rejected or its outcome is unknown
     record IsrDecided(long proposalId, boolean accepted) implements LeaderEvent {}
 
-    /// Time has passed.
+    /// A periodic event that drives lag checks, timeouts and retries.
     record Tick() implements LeaderEvent {
         public static final Tick EVENT = new Tick();
     }

@@ -21,17 +21,17 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The leader of a partition in one leader epoch.
+/// The state machine of a partition leader for one leader epoch.
 ///
-/// Records are committed, and the high watermark passes them, once every replica has them that is
-/// in the ISR or may be by now. While fewer than `min.insync.replicas` are in the ISR nothing is
-/// committed.
+/// The high watermark passes a record once every replica in the maximal ISR has it, that is, every
+/// current or proposed ISR member. Nothing is committed while the ISR is smaller than
+/// `min.insync.replicas`.
 ///
-/// Before it begins, the log must know the epoch: [io.moldau.log.PartitionLog#startEpoch]. Its
-/// first event is [MetadataChanged], which tells what the nodes are. With the next leader epoch it
-/// is over, whoever leads then; another object takes its place.
+/// The epoch must be started in the log first; see [io.moldau.log.PartitionLog#startEpoch]. The
+/// first event must be [MetadataChanged], which supplies the node epochs. The next leader epoch
+/// ends this instance even if the leader stays the same, and a new instance replaces it.
 ///
-/// Source: KIP-101, KIP-279 and KIP-320 for epochs, KIP-966 for `min.insync.replicas`.
+/// See KIP-101, KIP-279 and KIP-320 (leader epochs) and KIP-966 (`min.insync.replicas`).
 public class LeaderReplica {
     private static final List<LeaderEffect> NOTHING = List.of();
 
@@ -56,7 +56,7 @@ public class LeaderReplica {
             long nowMs) {
         check(
                 log.latestEpoch() == image.leaderEpoch(),
-                "the log's epoch is %s in leader epoch %s",
+                "the log's latest epoch %s differs from leader epoch %s",
                 log.latestEpoch(),
                 image.leaderEpoch());
         this.nodeId = nodeId;
@@ -71,7 +71,7 @@ public class LeaderReplica {
         followers = followersOf(image, new ArrayList<>());
     }
 
-    /// Takes one step. The caller carries out the effects in their order.
+    /// Handles one event. The caller performs the effects in order.
     public List<LeaderEffect> step(LeaderEvent event, long nowMs) {
         if (over) {
             return event instanceof FollowerOpened opened
@@ -108,7 +108,8 @@ public class LeaderReplica {
         return moved(follower.maybeInIsr() ? null : proposal(nowMs));
     }
 
-    /// Answers of an earlier opening say nothing about this one.
+    /// Returns true if `session` is the follower's accepted session. Acknowledgements from an
+    /// earlier session do not apply to the current one.
     boolean isCurrent(FollowerProgress follower, long session) {
         return follower.isAccepted(session);
     }
@@ -149,7 +150,7 @@ public class LeaderReplica {
                         : event.fetchOffset();
         check(
                 from <= log.logEndOffset(),
-                "a follower takes records from %s on of a log that ends at %s",
+                "follower's first offset %s exceeds log end offset %s",
                 from,
                 log.logEndOffset());
         follower.onAccepted(from);
@@ -157,8 +158,8 @@ public class LeaderReplica {
         return moved(accept, follower.hasLost(highWatermark) ? proposal(nowMs) : null);
     }
 
-    /// A log is copied batch by batch, so a copy begins where the batch does that the log start
-    /// lies in.
+    /// Returns the base offset of the batch that contains the log start offset. Replication copies
+    /// whole batches, so a new replica starts there.
     private long firstBatchOffset() {
         return log.batchStart(log.logStartOffset());
     }
@@ -167,22 +168,22 @@ public class LeaderReplica {
         return event.leaderEpoch() == leaderEpoch;
     }
 
-    /// Where the follower's log leaves this one, as far as its last epoch tells; null when it is a
-    /// part of this one.
+    /// Returns where the follower's log diverges from this log, as far as its last epoch shows, or
+    /// null if it does not diverge.
     ///
-    /// Where deletion has left nothing of that epoch here, there is nothing to compare with: the
-    /// follower may have records of a leader epoch that came to nothing, behind the log start or
-    /// below it, and knows their producers. It starts afresh; one that had only what was here loses
-    /// nothing but its producers by it.
+    /// If all records of that epoch were deleted here, the logs cannot be compared. The follower
+    /// may have uncommitted records of that epoch, above or below the log start offset, along with
+    /// their producer state. It must therefore restart with an empty log. A follower that had not
+    /// diverged loses only its producer state.
     ///
-    /// Not so one that may be elected. What it has below the log start was committed, so it is none
-    /// of another epoch's, and elected it must know the producers of that.
+    /// An electable follower is exempt. Its records below the log start offset were committed, so
+    /// they have not diverged, and it needs their producer state if it is elected.
     ///
-    /// @param mayBeElected whether the follower is in the ISR or the ELR, or perhaps by now
+    /// @param mayBeElected whether the follower is in the maximal ISR or the ELR
     @Nullable EpochEnd divergence(long fetchOffset, int lastFetchedEpoch, boolean mayBeElected) {
         long end = log.logEndOffset();
         long start = log.logStartOffset();
-        if (fetchOffset < start) { // Whatever it has, it starts afresh.
+        if (fetchOffset < start) { // The follower restarts with an empty log in any case.
             long first = firstBatchOffset();
             boolean isFresh = fetchOffset == first && lastFetchedEpoch < 0;
             return fetchOffset < first || isFresh ? null : new EpochEnd(-1, first);
@@ -203,7 +204,8 @@ public class LeaderReplica {
         return here.epoch() < lastFetchedEpoch || here.endOffset() < fetchOffset ? here : null;
     }
 
-    /// One that begins within a batch could not take it, and starts afresh before it.
+    /// Checks the position of an empty follower log. If it is inside a batch, the follower could
+    /// not append that batch, so it must restart at the batch's base offset.
     private @Nullable EpochEnd emptyLogAt(long offset) {
         long first = log.batchStart(offset);
         return first < offset ? new EpochEnd(-1, first) : null;
@@ -239,8 +241,8 @@ public class LeaderReplica {
         return effects;
     }
 
-    /// Those who were there keep what is known of them; those who are no replicas any more are told
-    /// so.
+    /// Builds the follower list for a new image. Existing followers keep their progress, and
+    /// removed replicas get a rejection.
     private FollowerProgress[] followersOf(PartitionImage image, List<LeaderEffect> effects) {
         var present = new ArrayList<FollowerProgress>();
         for (int node : image.replicas()) {
@@ -265,7 +267,7 @@ public class LeaderReplica {
         return present.toArray(FollowerProgress[]::new);
     }
 
-    /// Who is in sync when an epoch begins is given time to come.
+    /// A follower that is in the ISR at the start of the epoch gets the full lag time to connect.
     private FollowerProgress newFollower(int node, boolean isMember) {
         return new FollowerProgress(
                 node, isMember ? sinceMs : sinceMs - settings.lagTimeMaxMs() - 1);
@@ -288,14 +290,16 @@ public class LeaderReplica {
         return !follower.isBehindSince(log.logEndOffset(), settings.lagTimeMaxMs(), nowMs);
     }
 
-    /// What a process acknowledged, the next one on that node may have lost (KIP-903).
+    /// Returns true if the follower's progress belongs to the incarnation with `nodeEpoch`. A
+    /// restarted node may have lost records that its previous incarnation acknowledged (KIP-903).
     boolean isInThatLife(FollowerProgress follower, long nodeEpoch) {
         return follower.nodeEpoch() == nodeEpoch;
     }
 
-    /// It has all that is committed. That includes what earlier leaders had committed, which this
-    /// one may not know of yet; but it is all below the beginning of this epoch. And it has nothing
-    /// that was deleted: elected, it would bring that back.
+    /// Returns true if the follower may join the ISR. It must have all committed records. This
+    /// leader may not know yet what earlier leaders committed, but all of that is below the start
+    /// offset of this epoch. The follower must also have no deleted records, which it would bring
+    /// back if elected.
     boolean mayJoin(FollowerProgress follower) {
         return follower.isAccepted()
                 && follower.logEndOffset() >= highWatermark
@@ -337,7 +341,7 @@ public class LeaderReplica {
         return true;
     }
 
-    /// What every replica has that may be elected if this one goes.
+    /// Returns the offset below which every replica that could succeed this leader has all records.
     private long committedOffset() {
         if (!hasEnoughInSync()) {
             return highWatermark;
@@ -351,8 +355,8 @@ public class LeaderReplica {
         return least;
     }
 
-    /// Below `min.insync.replicas` a record could be committed that those who left last, and may
-    /// still be elected, do not have.
+    /// Returns true if the ISR is large enough to commit. Below `min.insync.replicas`, the leader
+    /// could otherwise commit a record that the ELR members, which remain electable, do not have.
     boolean hasEnoughInSync() {
         return isr.hasEnough();
     }
@@ -361,8 +365,8 @@ public class LeaderReplica {
         return follower.maybeInIsr();
     }
 
-    /// Whether the node has what a reader at `offset` wants next, as far as it has said: retention
-    /// may have been quicker there.
+    /// Returns true if `offset` is within the log range that the node last reported. Retention may
+    /// have deleted more there than on the leader.
     public boolean isWithin(int node, long offset) {
         var follower = follower(node);
         return follower != null
@@ -371,7 +375,8 @@ public class LeaderReplica {
                 && offset <= follower.logEndOffset();
     }
 
-    /// Whether the node may lead next: it is in the ISR or the ELR, or perhaps by now.
+    /// Returns true if the node could be the next leader, because it is in the maximal ISR or the
+    /// ELR.
     public boolean mayBeElected(int node) {
         var follower = follower(node);
         return (follower != null && follower.maybeInIsr()) || isr.isInElr(node);
@@ -394,17 +399,17 @@ public class LeaderReplica {
         return leaderEpoch;
     }
 
-    /// Where the log ended when the epoch began.
+    /// Returns the log end offset at the start of this leader epoch.
     public long epochStartOffset() {
         return epochStartOffset;
     }
 
-    /// True once the metadata has named another leader or epoch.
+    /// Returns true once the metadata has a different leader or a newer leader epoch.
     public boolean isOver() {
         return over;
     }
 
-    /// Whether enough replicas are in sync for `acks=all`.
+    /// Returns true if the ISR is large enough for `acks=all`.
     public boolean canCommit() {
         return isr.hasEnough();
     }

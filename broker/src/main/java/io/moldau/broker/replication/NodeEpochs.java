@@ -1,12 +1,13 @@
 package io.moldau.broker.replication;
 
-/// Which nodes may be in an ISR now, each with its node epoch.
+/// Supplies the node epochs of the nodes that are currently eligible for an ISR.
 @FunctionalInterface
 public interface NodeEpochs {
-    /// What [#epochOf] says of a node that is unknown, fenced or about to stop.
+    /// The result of [#epochOf] for a node that is unknown, fenced or in controlled shutdown.
     long NOT_ELIGIBLE = -1;
 
-    /// The epoch of the node's present registration, or [#NOT_ELIGIBLE]. Of the leader itself: its
-    /// epoch even while it is about to stop, since it may still bring in the one that takes over.
+    /// Returns the epoch of the node's current registration, or [#NOT_ELIGIBLE]. The leader itself
+    /// keeps its epoch during controlled shutdown, so that it can still add its successor to the
+    /// ISR.
     long epochOf(int node);
 }

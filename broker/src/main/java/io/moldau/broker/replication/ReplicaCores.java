@@ -2,12 +2,12 @@ package io.moldau.broker.replication;
 
 import io.moldau.metadata.PartitionImage;
 
-/// Makes leaders and followers. A simulation makes some with a bug in them, to see that it finds
-/// it.
+/// Creates the leader and follower state machines. The simulation substitutes faulty ones to verify
+/// that its checkers detect the bugs.
 public interface ReplicaCores {
     ReplicaCores PRODUCTION = new ReplicaCores() {};
 
-    /// @param image in which `nodeId` leads
+    /// @param image a partition state in which `nodeId` is the leader
     default LeaderReplica leader(
             int nodeId,
             PartitionImage image,
@@ -17,7 +17,7 @@ public interface ReplicaCores {
         return new LeaderReplica(nodeId, image, log, settings, nowMs);
     }
 
-    /// @param image in which another node leads
+    /// @param image a partition state in which another node is the leader
     default FollowerReplica follower(
             PartitionImage image, ReplicaLog log, ReplicationSettings settings, long nowMs) {
         return new FollowerReplica(image, log, settings, nowMs);

@@ -2,28 +2,29 @@ package io.moldau.broker.replication;
 
 import io.moldau.log.EpochEnd;
 
-/// A partition's log, as far as replication has to look at it. It never writes: that is what
-/// effects are for.
+/// The read-only view of a partition's log that the state machines use. They request writes through
+/// effects.
 public interface ReplicaLog {
     long logStartOffset();
 
     long logEndOffset();
 
-    /// Where the batch begins that holds `offset`; `offset` itself where none does. The log start
-    /// may lie within a batch.
+    /// Returns the base offset of the batch that contains `offset`, or `offset` itself if no batch
+    /// does. The log start offset can be inside a batch.
     long batchStart(long offset);
 
-    /// Below it the records are as durable as the topic asks for: the log's end, unless the topic
-    /// has each append flushed and a flush is still under way.
+    /// Returns the offset below which records are as durable as the topic requires. This is the log
+    /// end offset, unless the topic requires a flush that has not completed yet.
     long promisedEndOffset();
 
-    /// As last noted, by an earlier process too; never beyond the log's end.
+    /// Returns the last stored high watermark, which may come from an earlier process. It never
+    /// exceeds the log end offset.
     long highWatermark();
 
-    /// The epoch of the last append, or of the leader's own once that has begun.
+    /// Returns the epoch of the last append, or the leader's own epoch once that has started.
     int latestEpoch();
 
-    /// The epoch of the record before `offset`; -1 when there is none.
+    /// Returns the epoch of the record before `offset`, or -1 if there is none.
     int epochBefore(long offset);
 
     EpochEnd endOffsetFor(int epoch);

@@ -1,16 +1,19 @@
 package io.moldau.broker.replication;
 
-/// @param lagTimeMaxMs a follower that has not been at the leader's end for so long leaves the ISR
-///   (`replica.lag.time.max.ms`)
-/// @param retryMs pause before something refused is asked again: an ISR, or a place at the leader
-/// @param answerTimeoutMs how long an answer may take before its question is asked again
-/// @param earlyWaitMs how long a client waits that was told of a new leader before this node was
-/// @param tickMs how often leaders look whether a follower has fallen behind. Only the node's own
-///   memory is looked at: nothing goes over the wire
+/// The timeouts and intervals of replication.
+///
+/// @param lagTimeMaxMs a follower that has not been caught up for this long is removed from the ISR
+///     (`replica.lag.time.max.ms`)
+/// @param retryMs the backoff before a rejected ISR proposal or open request is retried
+/// @param answerTimeoutMs the time to wait for a response before the request is retried
+/// @param earlyWaitMs the maximum time to hold a request from a client that learned of a new leader
+///     before this node did
+/// @param tickMs the interval at which leaders check for lagging followers; the check is local and
+///     sends nothing
 public record ReplicationSettings(
         long lagTimeMaxMs, long retryMs, long answerTimeoutMs, long earlyWaitMs, long tickMs) {
-    /// Kafka's lag time, and pauses that a person does not notice. Clients wait for as long as
-    /// nodes are apart on a busy machine, with something to spare.
+    /// Uses Kafka's default lag time and delays too short for users to notice. The leadership wait
+    /// covers, with a margin, how far nodes lag each other in applying metadata on a busy machine.
     public static final ReplicationSettings DEFAULT =
             new ReplicationSettings(30_000, 50, 15_000, 200, 1_000);
 

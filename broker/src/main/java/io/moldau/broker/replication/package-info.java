@@ -1,11 +1,12 @@
-/// How a partition's replicas stay equal: an event goes in, effects come out.
+/// Leader and follower replication of one partition: high watermark, ISR changes, divergence and
+/// truncation.
 ///
-/// What lives here: leader and follower of one partition, high watermark, ISR, divergence and
-/// truncation. What it may touch: the log's types and the metadata image, and nothing that waits,
-/// sleeps or sends. Time arrives as `nowMs`, so a seed replays a whole failover. Who calls it: the
-/// partition's own thread, and the simulator.
+/// The classes are pure state machines that take events and return effects. They use the log's
+/// types and the metadata image, but never block, sleep or send. They take the time as an argument,
+/// so the simulator can replay a failover from a seed. The partition's shard thread and the
+/// simulator call them.
 ///
-/// Source: KIP-101 and KIP-279 (epochs), KIP-320 (fencing), KIP-903 (node epochs), KIP-966
+/// See KIP-101 and KIP-279 (leader epochs), KIP-320 (fencing), KIP-903 (node epochs) and KIP-966
 /// (eligible leader replicas).
 @NullMarked
 package io.moldau.broker.replication;

@@ -29,7 +29,7 @@ class FetchSessionsTest {
         assertThat(plan.targets()).hasSize(2);
     }
 
-    /// As Kafka 4.3.1 does, with a session and without one.
+    /// Kafka 4.3.1 behaves the same, with and without a session.
     @Test
     void ofAPartitionThatIsNamedTwiceTheLastWordCounts() {
         // given

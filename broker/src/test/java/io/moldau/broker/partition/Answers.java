@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.core.ThrowingRunnable;
 
-/// What tests wait for, for as long as a busy machine may take.
+/// Waits for append responses and conditions, with a timeout that allows for a busy machine.
 final class Answers {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -19,7 +19,7 @@ final class Answers {
         return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     }
 
-    /// [Errors#NONE] for what was appended.
+    /// Returns the error of the response, or [Errors#NONE] if the append succeeded.
     static Errors errorOf(CompletableFuture<AppendResult> answer) {
         return of(answer) instanceof AppendResult.Refused refused ? refused.error() : Errors.NONE;
     }

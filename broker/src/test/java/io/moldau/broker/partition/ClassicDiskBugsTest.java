@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What befell others when disks and leaders failed together, played with real logs: classic bugs
-/// 12, 17 and 18. Their list is in `docs/reliability.md`.
+/// Reproduces, with real logs, known bugs of other systems in which disks and leaders failed
+/// together: classic bugs 12, 17 and 18 in `docs/reliability.md`.
 class ClassicDiskBugsTest {
     private static final String SEGMENT = ReplicationRig.TOPIC + "-0/00000000000000000000.log";
     private static final long PRODUCER = 77;
@@ -56,8 +56,8 @@ class ClassicDiskBugsTest {
         eventually(() -> assertThat(rig.metadata().isr()).containsExactlyInAnyOrder(nodes));
     }
 
-    /// Classic bug 12: the answer to a record was lost with its leader. The next leader knows the
-    /// producer from what it was sent as a follower.
+    /// Classic bug 12: the produce response was lost when the leader failed. The next leader has
+    /// the producer state from the records that it replicated as a follower.
     @Test
     void aRetryAtTheNextLeaderIsAnsweredWithTheFirstOffset() {
         // given
@@ -81,8 +81,8 @@ class ClassicDiskBugsTest {
         assertThat(send(second, 5, 1)).isInstanceOf(Appended.class);
     }
 
-    /// Classic bug 12: a client has five batches under way to each node. It sent more of them to
-    /// the next leader before it heard that those to the last one must be repeated.
+    /// Classic bug 12: a client has up to five batches in flight per node. It sent five more to the
+    /// next leader before it learned that those sent to the previous leader must be retried.
     @Test
     void theOldestOfTwiceFiveBatchesUnderWayIsStillKnown() {
         // given
@@ -105,8 +105,8 @@ class ClassicDiskBugsTest {
                 .isEqualTo(IntStream.range(0, 5).mapToObj(i -> new Duplicate(i, i, -1)).toList());
     }
 
-    /// Classic bug 12: the next leader has restarted since, and knows the producer from a snapshot
-    /// and from what came after it, or from its records alone.
+    /// Classic bug 12: the next leader has restarted in between. It rebuilds the producer state
+    /// from a snapshot and the later records, or from the records alone.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRetryAtALeaderThatHasRestartedIsAnsweredWithTheFirstOffset(boolean orderly) {
@@ -136,9 +136,9 @@ class ClassicDiskBugsTest {
         assertThat(restarted.logEndOffset()).isEqualTo(5);
     }
 
-    /// Classic bug 17: a flipped bit in the middle of a minority's log, found by the recovery after
-    /// a kill. The damaged node does not lead, not even when it is the only one left, and what it
-    /// lost it gets from its peers.
+    /// Classic bug 17: recovery after a kill finds a flipped bit in the middle of a minority's log.
+    /// The corrupt node does not become the leader, even if it is the only live node, and
+    /// replicates the lost records from its peers.
     @Test
     void aFlippedBitIsRepairedFromThePeers() {
         repairsFromItsPeers(disk -> {
@@ -148,7 +148,7 @@ class ClassicDiskBugsTest {
         });
     }
 
-    /// Classic bug 17: half of the file is gone.
+    /// Classic bug 17: the second half of the segment file is lost.
     @Test
     void aCutIsRepairedFromThePeers() {
         repairsFromItsPeers(disk -> {
@@ -182,8 +182,9 @@ class ClassicDiskBugsTest {
         assertThat(first.values()).isEqualTo(values);
     }
 
-    /// Classic bug 17: the others are away when the damaged node comes back. It has less than what
-    /// was committed, so it does not lead, whoever waits.
+    /// Classic bug 17: the other replicas are down when the corrupt node restarts. It lacks
+    /// committed records, so it does not become the leader, even though the partition stays
+    /// offline.
     @Test
     void aDamagedNodeDoesNotLeadThoughItIsTheOnlyOneThere() {
         // given
@@ -213,8 +214,8 @@ class ClassicDiskBugsTest {
         assertThat(damaged.values()).containsExactly("a", "b");
     }
 
-    /// Classic bug 17: it was only killed, so it believes to have all; but what it knows to have
-    /// been committed is not there.
+    /// Classic bug 17: the process was only killed, so the node registers without reporting data
+    /// loss. However, its log ends below its checkpointed high watermark.
     @Test
     void aNodeThatMissesCommittedRecordsAfterAKillMakesWay() {
         // given
@@ -242,9 +243,9 @@ class ClassicDiskBugsTest {
         assertThat(damaged.values()).containsExactly("a", "b");
     }
 
-    /// Classic bug 18: one node is cut off, one is paused, and the third one's machine goes down
-    /// with records that no disk had synced. Only the paused one still has them: until it is back
-    /// there is no leader, and then nothing that was acknowledged is missing.
+    /// Classic bug 18: one node is partitioned, one is paused, and the third loses power with
+    /// records that no disk has synced. Only the paused node still has them. The partition has no
+    /// leader until that node is back, and then no acknowledged record is missing.
     @Test
     void unsyncedLossTogetherWithAPauseLosesNothing() {
         // given
@@ -260,7 +261,7 @@ class ClassicDiskBugsTest {
         acknowledged(first.produce(true, "b", "c"));
 
         // when
-        rig.fence(1); // It is paused: the others do not hear of it.
+        rig.fence(1); // The node is paused and stops sending heartbeats.
         second.close();
         rig.fence(2);
         synced.putBack();
@@ -279,8 +280,8 @@ class ClassicDiskBugsTest {
         }
     }
 
-    /// Classic bug 18: the leader's machine goes down and is back before anyone noticed. Its log
-    /// ends before what it had acknowledged, so another one leads.
+    /// Classic bug 18: the leader's machine crashes and restarts before the failure is detected.
+    /// Its log lacks acknowledged records, so another replica becomes the leader.
     @Test
     void aLeaderThatLostItsTailWhileAFollowerIsCutOffDoesNotGoOn() {
         // given

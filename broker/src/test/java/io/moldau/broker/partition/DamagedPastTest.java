@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that starts has to read its records to learn what producers have sent, and one of them is
-/// not what was written.
+/// A restarting node must rebuild its producer state from the log, and one of the batches is
+/// corrupt.
 class DamagedPastTest {
     private static final int RECORDS = 20;
     private static final int LAST_SEGMENT = 18;
@@ -43,8 +43,8 @@ class DamagedPastTest {
         rig.close();
     }
 
-    /// What the snapshots say of producers is gone, and the offset of the first record in the last
-    /// segment is another.
+    /// Restarts the node after deleting its producer snapshots and corrupting the base offset of
+    /// the first batch in the last segment.
     private void restartDamaged(int id) throws IOException {
         rig.node(id).close();
         rig.fence(id);

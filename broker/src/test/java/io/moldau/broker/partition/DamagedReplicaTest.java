@@ -20,8 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Classic bug 17, found by the scrub: three replicas of many small segments, one of which is not
-/// what was written.
+/// Classic bug 17, detected by the scrubber: three replicas have many small segments, and one
+/// segment is corrupt.
 class DamagedReplicaTest {
     private static final int RECORDS = 40;
     private static final long NO_PAUSE = Integer.MAX_VALUE;
@@ -39,7 +39,7 @@ class DamagedReplicaTest {
             var _ =
                     rig.node(id)
                             .ask(partition -> {
-                                partition.log().flush(); // Only what is durable is scrubbed.
+                                partition.log().flush(); // Only flushed data is scrubbed.
                                 return true;
                             });
         }
@@ -50,12 +50,12 @@ class DamagedReplicaTest {
         rig.close();
     }
 
-    /// In the second segment, where a record's value is.
+    /// Flips a bit in a record value in the second segment.
     private void flipABit(int id) throws IOException {
         flipABit(id, 3);
     }
 
-    /// Where the segment's first record has its value.
+    /// Flips a bit in the value of the segment's first record.
     private void flipABit(int id, long baseOffset) throws IOException {
         var folder = rig.folder(id).resolve(ReplicationRig.TOPIC + "-0");
         var segment = folder.resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
@@ -95,8 +95,8 @@ class DamagedReplicaTest {
         assertThat(rig.node(1).values()).isEqualTo(values);
     }
 
-    /// Otherwise it would answer them when its successor, whom it follows then, has committed as
-    /// many other records. Found by an hour of faults on three nodes.
+    /// Otherwise the node would acknowledge the delayed produce once it follows its successor and
+    /// that leader has committed other records at the same offsets.
     @Test
     void aLeaderWithDamageAcknowledgesNothingOfWhatWaits() throws IOException {
         // given
@@ -115,8 +115,8 @@ class DamagedReplicaTest {
         assertThat(errorOf(waiting)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     }
 
-    /// Checksums are the follower's to look at: it tells, and the leader looks at its own. Nobody
-    /// scrubs here.
+    /// The follower verifies the checksums and reports the failure, and the leader then verifies
+    /// its own copy. No scrubber runs in this test.
     @Test
     void aLeaderWhoseRecordsAFollowerRefusesLooksAtThemAndLetsAnotherLead() throws IOException {
         rig.node(3).close();
@@ -141,7 +141,8 @@ class DamagedReplicaTest {
         }
     }
 
-    /// What is cut at the log start leaves what lies before it, in the same segment.
+    /// Truncating at the log start offset would keep the corrupt records before it in the same
+    /// segment.
     @Test
     void damageBelowTheLogStartIsFoundOnce() throws IOException {
         var deleted = rig.node(1).deleteRecords(10, 10_000).join();
@@ -159,7 +160,8 @@ class DamagedReplicaTest {
         assertThat(rig.node(3).values()).isEqualTo(values.subList(10, RECORDS));
     }
 
-    /// Nobody has the records any more: what is left stays readable, and more may come.
+    /// No other available replica has the records. The intact records stay readable, and appends
+    /// continue.
     @Test
     void whereNobodyElseHasThemTheRestIsKept() throws IOException {
         rig.fence(2);
@@ -183,7 +185,7 @@ class DamagedReplicaTest {
         rig.fence(id);
     }
 
-    /// Node 1 leads in spite of its damage.
+    /// Makes node 1 the leader despite a corrupt log.
     private void damageTheLastCopy() throws IOException {
         flipABit(1);
         try (var _ = rig.node(1).scrub(NO_PAUSE)) {
@@ -200,7 +202,7 @@ class DamagedReplicaTest {
         assertThat(rig.node(1).repairs()).isEqualTo(1);
     }
 
-    /// They had stopped at the damaged record for ever, and the partition with them.
+    /// The followers must not stall at the corrupt record, which would stall the partition too.
     @Test
     void whoeverComesBackWithNothingGetsAllThatIsLeftOfTheLastCopy() throws IOException {
         for (int id = 2; id <= 3; id++) {
@@ -217,7 +219,7 @@ class DamagedReplicaTest {
         assertAllHave(left);
     }
 
-    /// The first one to come has to wait for it.
+    /// The empty replica returns first, and must wait for the replica that has the records.
     @Test
     void whatIsDamagedInTheLastCopyIsTakenFromAReplicaThatReturns() throws IOException {
         stop(2);

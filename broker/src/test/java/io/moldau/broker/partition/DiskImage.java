@@ -8,10 +8,10 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// All files of a folder as they were at one moment.
+/// A point-in-time copy of all files in a directory.
 ///
-/// Put back after the node has stopped it is what a disk has after a crash: taken just before the
-/// stop it is a `kill -9`, taken earlier the machine has lost what was not synced since.
+/// Restoring it after the node has stopped simulates a crash. A copy taken just before the stop
+/// simulates `kill -9`, and an earlier copy simulates a power failure that loses unsynced writes.
 final class DiskImage {
     private static final String LOCK = ".lock";
 
@@ -41,14 +41,14 @@ final class DiskImage {
         return files.get(Path.of(file)).clone();
     }
 
-    /// The same disk with another content of one file.
+    /// Returns a copy in which one file has different content.
     DiskImage with(String file, byte[] content) {
         var changed = new TreeMap<>(files);
         changed.put(Path.of(file), content);
         return new DiskImage(folder, changed);
     }
 
-    /// Makes the folder what it was.
+    /// Replaces the directory's contents with this copy.
     void putBack() {
         try {
             try (var walk = Files.walk(folder)) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three replicas, one of which has trouble with its disk.
+/// Three replicas, one of which has a failed or full disk.
 class DiskOfOneReplicaTest {
     private static final Watermarks MARKS = new Watermarks(1_000, 500, 1_250);
 
@@ -45,7 +45,7 @@ class DiskOfOneReplicaTest {
     @Test
     void aLeaderWhoseDiskFailsIsSucceededAndComesBackAsAFollower() {
         rig.disk(1).refuse(rig.folder(1), FaultyDisk.BROKEN);
-        assertThat(errorOf(rig.node(1).produce(true, "refused")))
+        assertThat(errorOf(rig.node(1).produce(true, "rejected")))
                 .isEqualTo(Errors.KAFKA_STORAGE_ERROR);
 
         eventually(() -> assertThat(rig.metadata().leader()).isEqualTo(2));
@@ -62,7 +62,7 @@ class DiskOfOneReplicaTest {
     void aProducerIsAnsweredWhenItsAppendEndsInAnErrorAndThePartitionGoesOn() {
         rig.disk(1).refuse(rig.folder(1), FaultyDisk.MISSING_LIBRARY);
 
-        assertThat(errorOf(rig.node(1).produce(true, "refused")))
+        assertThat(errorOf(rig.node(1).produce(true, "rejected")))
                 .isEqualTo(Errors.KAFKA_STORAGE_ERROR);
 
         rig.disk(1).heal(rig.folder(1));
@@ -111,7 +111,7 @@ class DiskOfOneReplicaTest {
         rig.fence(3);
         int epoch = rig.metadata().leaderEpoch();
         rig.disk(1).refuse(rig.folder(1), FaultyDisk.BROKEN);
-        assertThat(errorOf(rig.node(1).produce(true, "refused")))
+        assertThat(errorOf(rig.node(1).produce(true, "rejected")))
                 .isEqualTo(Errors.KAFKA_STORAGE_ERROR);
         eventually(() -> assertThat(rig.metadata().leaderEpoch()).isEqualTo(epoch + 1));
 
@@ -123,7 +123,8 @@ class DiskOfOneReplicaTest {
         assertThat(rig.node(1).values()).containsExactly("a", "b");
     }
 
-    /// It takes what producers had sent before they were refused, as far as there is room at all.
+    /// Low disk space rejects producers only. A follower keeps replicating as long as it has any
+    /// space.
     @Test
     void aFollowerOnADiskThatIsNearlyFullStaysInSync() {
         rig.disk(3).setUsable(900);
@@ -156,7 +157,8 @@ class DiskOfOneReplicaTest {
         assertThat(rig.metadata().isr()).containsExactly(2, 3);
     }
 
-    /// Where all are full, the last one goes on serving readers, and nobody is asked to lead twice.
+    /// If all disks are full, the last ISR member keeps serving consumers, and leadership does not
+    /// move back and forth.
     @Test
     void whereAllDisksAreFullTheLastOneStaysAndEveryoneComesBack() {
         for (int id = 1; id <= 3; id++) {
@@ -165,7 +167,7 @@ class DiskOfOneReplicaTest {
         eventually(() -> assertThat(rig.metadata().isr()).hasSize(1));
         int last = rig.metadata().leader();
         eventually(() -> assertThat(rig.node(last).isShortOfRoom()).isTrue());
-        assertThat(errorOf(rig.node(last).produce(true, "refused")))
+        assertThat(errorOf(rig.node(last).produce(true, "rejected")))
                 .isEqualTo(Errors.KAFKA_STORAGE_ERROR);
         assertThat(rig.node(last).values()).containsExactly("a");
 

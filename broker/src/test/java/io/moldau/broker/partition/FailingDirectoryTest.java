@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node with two data directories, one of which has a bad day.
+/// A node with two data directories, one of which fails or fills up.
 class FailingDirectoryTest {
     private static final String TOPIC = "orders";
 
@@ -86,7 +86,7 @@ class FailingDirectoryTest {
         return dir.root().endsWith(name);
     }
 
-    private long open(String name) {
+    private long partitionCount(String name) {
         return fixture.partitions().all().stream()
                 .filter(partition -> partition.name().topic().equals(name))
                 .count();
@@ -132,7 +132,7 @@ class FailingDirectoryTest {
         for (int i = 0; i < 3; i++) {
             assertThat(produce(fixture.partition("late", i), "x")).isEqualTo(Errors.NONE);
         }
-        assertThat(open("late")).isEqualTo(3);
+        assertThat(partitionCount("late")).isEqualTo(3);
     }
 
     @Test
@@ -140,7 +140,7 @@ class FailingDirectoryTest {
         disk.refuse(root.resolve("a"), FaultyDisk.BROKEN);
         int index = livesIn(0, "a") ? 0 : 1;
         assertThat(livesIn(index, "a")).isTrue();
-        produce(index, "refused");
+        produce(index, "rejected");
         eventually(() -> assertThat(dirs.getFirst().isOnline()).isFalse());
 
         disk.heal(root.resolve("a"));
@@ -169,7 +169,7 @@ class FailingDirectoryTest {
         eventually(() -> assertThat(produce(0, "more")).isEqualTo(Errors.NONE));
     }
 
-    /// The figures had promised room; half of a batch may be in the file.
+    /// The free space check had reported enough space, so the file may contain a partial batch.
     @Test
     void anAppendThatFindsNoRoomIsRefusedAndTheLogGoesOnReading() {
         disk.refuse(root.resolve("a"), FaultyDisk.FULL);

@@ -33,7 +33,7 @@ class GroupLagsTest {
         return store;
     }
 
-    /// After a start the first look at a log opens it.
+    /// After a restart, the first lookup in a log has to open it.
     @Test
     void whoHasNoTimeIsToldOfAllOfThemLittleByLittle() {
         try (var node = new PartitionsFixture(folder)) {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whose thread waits for the disk when a log is opened: all partitions of a shard wait for what
-/// its own waits for.
+/// Checks which thread blocks on the disk when a log is opened. A blocked shard thread would delay
+/// all partitions of the shard.
 class OpeningAsideTest {
     @TempDir Path root;
     private final Queue<Order> orders = new ConcurrentLinkedQueue<>();

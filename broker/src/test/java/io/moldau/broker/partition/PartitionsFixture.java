@@ -31,7 +31,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/// The real partitions of one node over a folder, with metadata that is decided on the spot.
+/// The real [Partitions] of one node in a directory, with metadata commands that are applied
+/// synchronously.
 public final class PartitionsFixture implements AutoCloseable {
     public static final int NODE = 1;
     public static final int OTHER_NODE = 2;
@@ -78,11 +79,11 @@ public final class PartitionsFixture implements AutoCloseable {
                         node, Objects.requireNonNull(image.node(node)).nodeEpoch()));
     }
 
-    /// The other nodes know this one from now on, and none of them can be reached.
+    /// Marks this node as registered with the cluster. The other nodes remain unreachable.
     public void becomeKnown() {
         InvocationHandler known =
                 (_, method, arguments) ->
-                        method.getName().equals("knowThisNode")
+                        method.getName().equals("isNodeRegistered")
                                 ? true
                                 : method.invoke(Peers.NONE, arguments);
         partitions.meet(
@@ -102,12 +103,12 @@ public final class PartitionsFixture implements AutoCloseable {
         return id;
     }
 
-    /// From the next [#createTopic] of that name on.
+    /// Sets `min.insync.replicas` for the next [#createTopic] with that name.
     public void requireInSync(String topic, int replicas) {
         minInsyncReplicas.put(topic, replicas);
     }
 
-    /// A topic of one partition that another node leads.
+    /// Creates a topic with one partition, which another node leads.
     public Uuid createTopicElsewhere(String name) {
         var id = Uuid.randomUuid();
         decide(
@@ -123,7 +124,7 @@ public final class PartitionsFixture implements AutoCloseable {
         partitions.onPublished(before, image);
     }
 
-    /// Where batches of transactions would wait; there are none here.
+    /// Returns a transaction verifier for tests that send no transactional batches.
     public TransactionGate transactionGate() {
         return new TransactionGate(
                 new TransactionCoordinator(
@@ -143,7 +144,7 @@ public final class PartitionsFixture implements AutoCloseable {
                 .partition();
     }
 
-    /// One batch of records with these values.
+    /// Returns one batch of records with these values.
     public static ByteBuffer batch(String... values) {
         long nowMs = System.currentTimeMillis();
         var records = new SimpleRecord[values.length];

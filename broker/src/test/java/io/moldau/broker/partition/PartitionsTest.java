@@ -55,7 +55,8 @@ class PartitionsTest {
         assertThat(fixture.partitions().visibleIndex(newest)).isEqualTo(followed.appliedIndex());
     }
 
-    /// Its disk may have lost what others have at the offsets that it would give again.
+    /// The node's disk may have lost records, and it would reassign offsets at which other replicas
+    /// already have records.
     @Test
     void aNodeThatTheOthersDoNotKnowYetLeadsNothingThatTheyKeepToo() {
         // given

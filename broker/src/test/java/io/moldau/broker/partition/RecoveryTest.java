@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that starts after an unclean stop, with four logs to recover.
+/// A node that starts after an unclean shutdown, with four logs to recover.
 class RecoveryTest {
     private static final Uuid ORDERS = new Uuid(5, 6);
     private static final int PARTITIONS = 4;
@@ -151,7 +151,7 @@ class RecoveryTest {
         eventually(() -> assertThat(store.recovery().sentence()).isEmpty());
     }
 
-    /// The log of a topic that is deleted meanwhile must not be made anew.
+    /// The log of a topic that is deleted during recovery must not be created again.
     @Test
     void leavesNothingOfATopicThatIsDeletedMeanwhile() {
         // given
@@ -168,7 +168,7 @@ class RecoveryTest {
                 () -> assertThat(Objects.requireNonNull(directory.logs()).partitions()).isEmpty());
     }
 
-    /// And one that is made again under its name has nothing to wait for.
+    /// A topic that is recreated with the same name does not wait for the old topic's recovery.
     @Test
     void aTopicThatIsMadeAgainMeanwhileBeginsEmpty() {
         // given
@@ -187,7 +187,7 @@ class RecoveryTest {
         assertThat(store.recovery().awaits(orders(1))).isFalse();
     }
 
-    /// One of three replicas takes part again when its log is there.
+    /// A follower resumes replication once its log is recovered.
     @Test
     void aReplicaFollowsOnceItsLogIsRecovered() {
         try (var rig = new ReplicationRig(root.resolve("rig"), ReplicationSettings.DEFAULT)) {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes stop, come back, are wrongly taken for dead, and have bad disks, while a producer goes on
-/// and waits for many answers at once.
+/// Nodes restart, are fenced while still running, and have disk failures, while a producer keeps
+/// many requests in flight.
 class ReplicationChurnTest {
     private static final int ROUNDS = 15;
     private static final int UNDER_WAY_MAX = 20;
@@ -71,7 +71,7 @@ class ReplicationChurnTest {
                                 .containsExactlyInAnyOrderElementsOf(ALL));
         var first = live.get(1).values();
         assertThat(unknown)
-                .as("answers that never came")
+                .as("requests without a response")
                 .hasSizeLessThan(2 * ROUNDS * UNDER_WAY_MAX);
         assertThat(first).as("seed %s", seed).containsAll(acknowledged).doesNotHaveDuplicates();
         assertThat(live.get(2).values()).as("seed %s", seed).isEqualTo(first);
@@ -89,14 +89,14 @@ class ReplicationChurnTest {
                 live.put(id, rig.start(id));
             }
             case 2 -> {
-                rig.fence(id); // Though it lives.
+                rig.fence(id); // The node is still running.
                 if (random.nextBoolean()) {
                     awaitSome();
                 }
                 rig.unfence(id);
             }
             default -> {
-                // Nobody else may lack anything then.
+                // The other replicas must be complete before the leader's log fails.
                 eventually(() -> assertThat(rig.metadata().isr()).hasSize(ALL.size()));
                 awaitSome();
                 int leader = rig.metadata().leader();
@@ -105,7 +105,7 @@ class ReplicationChurnTest {
         }
     }
 
-    /// The disk refuses, or a scrub finds damage.
+    /// Injects either a disk failure or detected corruption.
     private boolean spoil(Partition partition, Path folder) {
         long offset = random.nextLong(partition.log().logEndOffset() + 1);
         if (random.nextBoolean()) {
@@ -119,7 +119,7 @@ class ReplicationChurnTest {
         return true;
     }
 
-    /// Until the producer has got something through, as long as two replicas are in sync.
+    /// Waits briefly for the producer to make progress, which requires two in-sync replicas.
     private void awaitSome() {
         int target = acknowledged.size() + random.nextInt(20);
         var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);

@@ -60,13 +60,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Utils;
 
-/// Several nodes' partitions over real connections, with metadata that is decided on the spot and
-/// reaches all of them at once.
+/// The partitions of several nodes, replicating over real connections. Metadata commands are
+/// applied synchronously on all nodes.
 final class ReplicationRig implements AutoCloseable {
     static final String TOPIC = "orders";
     private static final long PATIENCE_S = 20;
 
-    /// A broken disk is tried again soon.
+    /// A clock that runs 20 times as fast, so that a failed disk is retried sooner.
     private static final Clock HASTY =
             new Clock() {
                 @Override
@@ -96,7 +96,7 @@ final class ReplicationRig implements AutoCloseable {
         decide(new MetadataCommand.NameCluster("replication-cluster-01"));
     }
 
-    /// Nodes 1, 2 and 3 run, and a segment holds no more than three records of [#fill].
+    /// Starts nodes 1, 2 and 3 with segments that hold at most three records of [#fill].
     static ReplicationRig ofSmallSegments(Path root) {
         var rig = new ReplicationRig(root, ReplicationSettings.DEFAULT);
         rig.configure(LogConfig.defaults().with("segment.bytes", "1000"));
@@ -106,7 +106,7 @@ final class ReplicationRig implements AutoCloseable {
         return rig;
     }
 
-    /// Sends so many records to node 1, each in a batch of its own, and returns their values.
+    /// Produces records to node 1, one per batch, and returns their values.
     List<String> fill(int records) {
         var values =
                 IntStream.range(0, records)
@@ -118,13 +118,12 @@ final class ReplicationRig implements AutoCloseable {
         return values;
     }
 
-    /// How long those who come before a new leader knows wait at nodes that are started from now
-    /// on.
+    /// Sets how long nodes that start after this call hold requests while they wait for leadership.
     void earlyWait(long ms) {
         settings = settings.withEarlyWaitMs(ms);
     }
 
-    /// One process: from its start to its stop.
+    /// One incarnation of a node.
     final class Node implements MetadataStore, ClusterAccess, AutoCloseable {
         private final int id;
         private final Uuid incarnation = Uuid.randomUuid();
@@ -241,7 +240,7 @@ final class ReplicationRig implements AutoCloseable {
             return dataDir.room() != Room.ENOUGH;
         }
 
-        /// Reads all segments again and again, until closed.
+        /// Starts a scrubber that reads all segments repeatedly until it is closed.
         Scrubber scrub(long bytesPerSecond) {
             return Scrubber.start(partitions.all(), store, Clock.system(), 1, bytesPerSecond);
         }
@@ -250,12 +249,11 @@ final class ReplicationRig implements AutoCloseable {
             return store.damagesFound();
         }
 
-        /// Bytes.
         long scrubbed() {
             return store.scrubbedBytes();
         }
 
-        /// What it says of its recovery.
+        /// Returns the node's recovery status message.
         String recovery() {
             return store.recovery().sentence();
         }
@@ -283,7 +281,7 @@ final class ReplicationRig implements AutoCloseable {
             return ask(Partition::highWatermark);
         }
 
-        /// Everything in the log, committed or not.
+        /// Returns the values of all records in the log, committed or not.
         List<String> values() {
             return ask(partition -> {
                 var log = partition.log();
@@ -303,12 +301,12 @@ final class ReplicationRig implements AutoCloseable {
             });
         }
 
-        /// As a consumer that takes any replica.
+        /// Reads as a consumer that accepts any replica.
         FetchItem read(long offset) {
             return read(new FetchItem(partition(), offset, 1 << 20, -1).fromAnyReplica());
         }
 
-        /// By a reader in the rack of another node.
+        /// Reads as a consumer in the rack of `node`.
         FetchItem readNearerAt(int node, long offset) {
             return read(new FetchItem(partition(), offset, 1 << 20, -1).nearerAt(node));
         }
@@ -330,7 +328,7 @@ final class ReplicationRig implements AutoCloseable {
             return produce(all, timeoutMs, PartitionsFixture.batch(values));
         }
 
-        /// @param batch as its producer sends it
+        /// @param batch a record batch as a producer sends it
         CompletableFuture<AppendResult> produce(boolean all, int timeoutMs, ByteBuffer batch) {
             var partition = partition();
             var answer = new CompletableFuture<AppendResult>();
@@ -350,13 +348,13 @@ final class ReplicationRig implements AutoCloseable {
             return answer;
         }
 
-        /// No record goes in or out any more; the metadata still comes.
+        /// Disconnects the node's replication streams. It still receives metadata.
         void cut() {
             replication.close();
             server.close();
         }
 
-        /// The process stops; nobody has noticed yet.
+        /// Stops the node without fencing it.
         @Override
         public void close() {
             synchronized (ReplicationRig.this) {
@@ -372,12 +370,12 @@ final class ReplicationRig implements AutoCloseable {
         }
     }
 
-    /// Where the node keeps its partitions.
+    /// Returns the node's data directory.
     Path folder(int id) {
         return root.resolve("node-" + id);
     }
 
-    /// Of a node that is stopped: the next one of that id begins with nothing.
+    /// Deletes the data directory of a stopped node, so that it restarts empty.
     void loseDisk(int id) {
         try {
             Utils.delete(folder(id).toFile());
@@ -390,7 +388,7 @@ final class ReplicationRig implements AutoCloseable {
         return disks.computeIfAbsent(id, _ -> new FaultyDisk());
     }
 
-    /// From the next [#start] on.
+    /// Takes effect at the next [#start].
     void keepFree(Watermarks newMarks) {
         marks = newMarks;
     }
@@ -399,20 +397,20 @@ final class ReplicationRig implements AutoCloseable {
         return start(id, true);
     }
 
-    /// @param keptAll false where the end of some log may be missing since the last stop
+    /// @param keptAll false if a log may have lost its tail since the last shutdown
     Node start(int id, boolean keptAll) {
         var node = new Node(id, keptAll);
         node.start();
         return node;
     }
 
-    /// What a running node has on its disk by now; taken while nothing is written.
+    /// Copies the data directory of a running node. No write may be in progress.
     DiskImage diskOf(int id) {
         nodes.get(id).directory.checkpoint();
         return DiskImage.of(root.resolve("node-" + id));
     }
 
-    /// One that was started.
+    /// Returns a running node.
     Node node(int id) {
         return Objects.requireNonNull(nodes.get(id));
     }
@@ -421,7 +419,7 @@ final class ReplicationRig implements AutoCloseable {
         config = newConfig;
     }
 
-    /// From the next [#start] on.
+    /// Takes effect at the next [#start].
     void bound(ReplicationQuotas newQuotas) {
         quotas = newQuotas;
     }
@@ -435,7 +433,7 @@ final class ReplicationRig implements AutoCloseable {
         }
     }
 
-    /// A partition with these replicas, the first of which leads.
+    /// Creates a topic with one partition on these replicas. The first is the leader.
     void createTopic(Integer... replicas) {
         decide(
                 new MetadataCommand.CreateTopic(

@@ -108,7 +108,7 @@ class ReplicationTest {
 
         // when
         var answer = former.produce(true, "b");
-        former.ask(_ -> true); // Its shard has come to the append.
+        former.ask(_ -> true); // Waits until the shard has run the append.
 
         // then
         assertThat(answer).isDone();
@@ -339,7 +339,8 @@ class ReplicationTest {
         assertThat(beyond.error()).isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
     }
 
-    /// Retention may be quicker there. The reader would go to and fro for ever.
+    /// Retention may have deleted more on that replica, and the consumer would be redirected back
+    /// and forth indefinitely.
     @Test
     void theLeaderSendsNoReaderToAReplicaWithoutTheNextRecord() {
         // given
@@ -394,7 +395,7 @@ class ReplicationTest {
         var follower = rig.start(2);
         rig.start(3).close();
         rig.createTopic(1, 2, 3);
-        Answers.of(leader.produce(false, "a", "b")); // The third replica does not have it.
+        Answers.of(leader.produce(false, "a", "b")); // The third replica does not have them.
         eventually(() -> assertThat(follower.logEndOffset()).isEqualTo(2));
 
         // when
@@ -468,7 +469,7 @@ class ReplicationTest {
                 .isEqualTo(new DeletedUpTo(2, Errors.NONE));
     }
 
-    /// It would bring the records back.
+    /// If it were elected, it would bring the records back.
     @Test
     void aDeletionWaitsForAReplicaThatMayStillBeElected() {
         // given
@@ -511,7 +512,7 @@ class ReplicationTest {
         assertThat(logStartsOf(2)).content().contains("orders 0 3");
     }
 
-    /// Whoever deleted personal data was told that it is gone.
+    /// The response promises that the records, which may be personal data, are permanently deleted.
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aDeletionIsAnsweredWhenEveryDiskKeepsIt(int replicas) {
@@ -586,7 +587,7 @@ class ReplicationTest {
         long tookMs = catchUpMs(40 * BATCH);
 
         // then
-        assertThat(tookMs).isBetween(2_000L, 10_000L); // A second's worth may pass at once.
+        assertThat(tookMs).isBetween(2_000L, 10_000L); // The initial burst is one second's worth.
     }
 
     @Test

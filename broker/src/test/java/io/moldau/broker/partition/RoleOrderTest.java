@@ -12,8 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A replica hears of the metadata on its shard, and a busy one has several news waiting while it
-/// looks at the latest already.
+/// A replica applies metadata on its shard thread. On a busy shard, several updates are still
+/// queued when the replica reads the latest one.
 class RoleOrderTest {
     @TempDir Path root;
     private ReplicationRig rig;

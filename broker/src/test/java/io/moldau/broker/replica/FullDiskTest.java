@@ -21,7 +21,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.Test;
 
-/// A disk that is full has all that it had.
+/// A full disk must not be treated as data loss.
 class FullDiskTest implements LogKeeper.Owner {
     private static final TopicPartition NAME = new TopicPartition("orders", 0);
     private static final Uuid TOPIC = new Uuid(7, 7);
@@ -32,7 +32,7 @@ class FullDiskTest implements LogKeeper.Owner {
     private final List<Boolean> losses = new ArrayList<>();
     private boolean opened;
 
-    /// A replica that says it may have lost something is never elected for what it has.
+    /// A replica that reports possible data loss is no longer eligible for a clean election.
     @Test
     void aLogThatCannotBeOpenedForWantOfRoomHasLostNothing() {
         // given
@@ -47,7 +47,8 @@ class FullDiskTest implements LogKeeper.Owner {
         assertThat(opened).isFalse();
     }
 
-    /// It may have been opened ahead since, and would be in the way of the next topic of its name.
+    /// The log may have been opened asynchronously since, and would conflict with the next topic of
+    /// the same name.
     @Test
     void aLogThatWasRefusedAMomentAgoGoesWithItsTopic() {
         // given
@@ -75,7 +76,7 @@ class FullDiskTest implements LogKeeper.Owner {
 
     @Override
     public void onAwaited() {
-        throw new AssertionError("it was opened where it was asked for");
+        throw new AssertionError("unexpected asynchronous open");
     }
 
     @Override
@@ -85,12 +86,12 @@ class FullDiskTest implements LogKeeper.Owner {
 
     @Override
     public void onFlushed() {
-        throw new AssertionError("nothing was written");
+        throw new AssertionError("unexpected flush");
     }
 
     @Override
     public void onLogStartStored() {
-        throw new AssertionError("nothing was deleted");
+        throw new AssertionError("unexpected checkpoint of the log start offset");
     }
 
     @Override

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What `flush.messages` and `flush.ms` make of one replica's log, on a real disk.
+/// Tests the effect of `flush.messages` and `flush.ms` on one replica's log, on a real disk.
 class LogKeeperTest implements LogKeeper.Owner {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Uuid ORDERS_ID = new Uuid(7, 11);
@@ -107,7 +107,7 @@ class LogKeeperTest implements LogKeeper.Owner {
                 .join();
     }
 
-    /// Gives what was promised at once.
+    /// Appends a batch and returns the ackable end offset immediately afterwards.
     private long append(String... values) {
         return onShard(() -> {
             keeper.log().append(batch(values), AppendMode.CLIENT, EPOCH, nowMs());
@@ -153,7 +153,8 @@ class LogKeeperTest implements LogKeeper.Owner {
     void oneSyncServesAllThatWaited() {
         config = LogConfig.defaults().with("flush.messages", "1");
 
-        // when: the first append begins a sync, the others come before its end can be heard of.
+        // when: the first append starts a flush, and the others arrive before the shard handles its
+        // completion.
         onShard(() -> {
             for (int i = 0; i < 100; i++) {
                 keeper.log().append(batch("a"), AppendMode.CLIENT, EPOCH, nowMs());
@@ -198,7 +199,7 @@ class LogKeeperTest implements LogKeeper.Owner {
         append("a", "b");
         assertThat(durableEnd()).isZero();
         onShard(() -> {
-            keeper.fail(new IllegalStateException("as if the process had ended"));
+            keeper.fail(new IllegalStateException("simulated process exit"));
             return null;
         });
 
@@ -213,7 +214,7 @@ class LogKeeperTest implements LogKeeper.Owner {
         assertThat(durableEnd()).isEqualTo(2);
     }
 
-    /// The thread that would have made its folder comes too late.
+    /// The background task that creates the log directory runs after the deletion.
     @Test
     void aLogThatIsDeletedBeforeItWasMadeIsNotMadeAfterwards() {
         // given

@@ -18,7 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/// Who has lost records does not lead for having had them.
+/// A replica that has lost records must not lead on the strength of an election that assumed it had
+/// them.
 class RetreatTest implements LogKeeper.Owner {
     private static final int SELF = 2;
     private static final int OTHER = 1;

@@ -10,16 +10,18 @@ import io.moldau.metadata.PartitionImage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What befell others, played with a leader and a follower that talk to each other.
+/// Reproduces known bugs of other systems with a leader and a follower state machine that exchange
+/// messages.
 ///
-/// Each of these bugs is also planted into the simulator, which has to find it. Those that one
-/// replica alone can have are in [LeaderReplicaTest] and [FollowerReplicaTest], with their numbers.
+/// Each of these bugs is also injected into the simulator, which must detect it. Bugs that involve
+/// only one replica are in [LeaderReplicaTest] and [FollowerReplicaTest], labelled with their
+/// numbers.
 class ClassicBugsTest {
     private static final int LEADER = 1;
     private static final int FOLLOWER = 2;
 
-    /// Classic bug 1, KIP-101: a follower restarts with a high watermark that is behind, and is
-    /// elected before it has fetched again. What it had is still there.
+    /// Classic bug 1, KIP-101: a follower restarts with a stale high watermark and is elected
+    /// before it has fetched again. It must still have all its records.
     @Test
     void aRestartedFollowerKeepsWhatTheHighWatermarkDoesNotCoverYet() {
         // given
@@ -32,8 +34,8 @@ class ClassicBugsTest {
         assertThat(restarted.logEndOffset()).isEqualTo(3);
     }
 
-    /// Classic bug 2, KAFKA-6361, KIP-279: leaders changed twice in quick succession, and the two
-    /// logs part before the last epoch that either of them knows.
+    /// Classic bug 2, KAFKA-6361, KIP-279: the leader changed twice in quick succession, and the
+    /// two logs diverge before the last epoch of either.
     @Test
     void logsConvergeAfterTwoQuickChangesOfTheLeader() {
         // given
@@ -48,8 +50,8 @@ class ClassicBugsTest {
         assertThat(cuts).isGreaterThan(1);
     }
 
-    /// Classic bug 3, KAFKA-10706, KAFKA-15608: many elections with no record between them, on both
-    /// sides.
+    /// Classic bug 3, KAFKA-10706, KAFKA-15608: both replicas have gone through many elections with
+    /// no records in between.
     @Test
     void anIdleFollowerIsAcceptedAfterElectionsWithoutRecords() {
         // given
@@ -63,8 +65,8 @@ class ClassicBugsTest {
         assertThat(follower.logEndOffset()).isEqualTo(2);
     }
 
-    /// Classic bug 8, KIP-966: the last replica standing lost its tail and is a follower now; what
-    /// it still has of an epoch that went on elsewhere stays.
+    /// Classic bug 8, KIP-966: the last replica standing lost its tail and is now a follower. It
+    /// keeps its remaining records of an epoch that is longer on the leader.
     @Test
     void aReplicaThatLostItsTailKeepsTheRest() {
         // given
@@ -79,8 +81,8 @@ class ClassicBugsTest {
         assertThat(lost.logEndOffset()).isEqualTo(3);
     }
 
-    /// Classic bug 17: a flipped bit or a cut in a minority's log: recovery cut it, and its peers
-    /// have the rest.
+    /// Classic bug 17: a minority's log had a flipped bit or was truncated. Recovery has removed
+    /// the corrupt part, and the peers have the rest.
     @Test
     void aDamagedFollowerIsRepairedFromWhereItsLogIsWhole() {
         // given
@@ -94,7 +96,8 @@ class ClassicBugsTest {
         assertThat(damaged.logEndOffset()).isZero();
     }
 
-    /// Lets the follower open until the leader accepts. Returns how often it had to cut.
+    /// Repeats the follower's open request until the leader accepts it. Returns the number of
+    /// truncations.
     private static int converge(ListLog leaderLog, ListLog followerLog, int epoch) {
         var all = List.of(LEADER, FOLLOWER);
         var image =
@@ -121,7 +124,7 @@ class ClassicBugsTest {
                 }
                 case Truncate(_, _, var lastEpoch, var endOffset) ->
                         open = cutAndOpened(follower, followerLog, lastEpoch, endOffset);
-                default -> throw new AssertionError("neither accepted nor told to cut");
+                default -> throw new AssertionError("expected Accept or Truncate");
             }
         }
         throw new AssertionError("the logs do not converge");

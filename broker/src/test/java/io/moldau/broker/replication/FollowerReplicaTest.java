@@ -2,7 +2,7 @@ package io.moldau.broker.replication;
 
 import org.junit.jupiter.api.Test;
 
-/// What a follower says, as transcripts: see [FollowerTranscript].
+/// Tests the follower state machine with transcripts; see [FollowerTranscript].
 class FollowerReplicaTest {
     @Test
     void opensAcknowledgesAndFollowsTheHighWatermark() {
@@ -63,7 +63,7 @@ class FollowerReplicaTest {
                         > connected 7
                           open 7 in 5 at 4 after 1
                         > diverged 7 -1 3
-                          start fresh at 3
+                          restart log at 3
                           committed 3
                           open 7 in 5 at 3 after -1
                         > accepted 7 3
@@ -71,8 +71,8 @@ class FollowerReplicaTest {
                         """);
     }
 
-    /// Classic bug 1, KIP-101: the high watermark arrives late and is no measure of what others
-    /// have.
+    /// Classic bug 1, KIP-101: a follower's high watermark lags, so it does not show which records
+    /// the other replicas have.
     @Test
     void cutsNothingBecauseOfTheHighWatermark() {
         new FollowerTranscript(ListLog.of("1 1 1").committedTo(1))
@@ -85,8 +85,8 @@ class FollowerReplicaTest {
                         """);
     }
 
-    /// Classic bug 3, KAFKA-10706, KAFKA-15608: an own epoch left an epoch of which there is no
-    /// record.
+    /// Classic bug 3, KAFKA-10706, KAFKA-15608: this node was the leader in an epoch without
+    /// appends, so its log has an epoch with no records.
     @Test
     void comparesRecordsAndNotEpochs() {
         new FollowerTranscript(ListLog.of("1 1").inEpoch(4))
@@ -97,7 +97,7 @@ class FollowerReplicaTest {
                         """);
     }
 
-    /// Classic bug 4, KAFKA-15510: an answer without records says nothing about the last one's
+    /// Classic bug 4, KAFKA-15510: an update without records must not change the last fetched
     /// epoch.
     @Test
     void anEmptyAnswerChangesNothingAboutTheLastEpoch() {
@@ -158,7 +158,7 @@ class FollowerReplicaTest {
                         """
                         > connected 7
                           open 7 in 5 at 1 after 1
-                        > refused 7
+                        > rejected 7
                         > wait 49
                         > wait 1
                           open 7 in 5 at 1 after 1
@@ -175,7 +175,7 @@ class FollowerReplicaTest {
                         > connected 7
                           open 7 in 5 at 2 after 1
                         > accepted 7 6
-                          start fresh at 6
+                          restart log at 6
                           committed 6
                           ack 6
                         > received 7 5 committed 7 start 6 records 5
@@ -195,7 +195,7 @@ class FollowerReplicaTest {
                         > accepted 7 3
                           ack 3
                         > received 7 5 committed 3 start 2
-                          forget below 2
+                          delete below 2
                           ack 3
                           committed 3
                         > received 7 5 committed 3 start 2
@@ -219,7 +219,7 @@ class FollowerReplicaTest {
                         """);
     }
 
-    /// After an unclean election there may be less than what once was committed.
+    /// After an unclean election, the leader may lack records that were committed.
     @Test
     void aCutBelowTheHighWatermarkTakesItDown() {
         new FollowerTranscript(ListLog.of("1 1 1").committedTo(3))

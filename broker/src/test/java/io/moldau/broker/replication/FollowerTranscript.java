@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Scanner;
 
-/// A follower on node 2, led by node 1 in epoch 5. Its effects are carried out on the log, and a
-/// record's byte is its epoch.
+/// Drives a follower on node 2, whose leader is node 1 in epoch 5. Effects are applied to the log.
+/// Each record is one byte that holds its epoch.
 final class FollowerTranscript extends Transcript {
     private final ListLog log;
     private final FollowerReplica follower;
@@ -31,7 +31,7 @@ final class FollowerTranscript extends Transcript {
                     case "diverged" ->
                             new FollowerEvent.Diverged(
                                     rest.nextLong(), rest.nextInt(), rest.nextLong());
-                    case "refused" -> new FollowerEvent.Fenced(rest.nextLong(), -1);
+                    case "rejected" -> new FollowerEvent.Fenced(rest.nextLong(), -1);
                     case "leader" ->
                             new FollowerEvent.MetadataChanged(
                                     image(rest.nextInt(), rest.nextInt()));
@@ -48,7 +48,7 @@ final class FollowerTranscript extends Transcript {
                 });
     }
 
-    /// `received SESSION LEADER_EPOCH committed N start N end N records EPOCHS`.
+    /// Parses `received SESSION LEADER_EPOCH committed N start N end N records EPOCHS`.
     private static FollowerEvent received(Scanner rest) {
         long session = rest.nextLong();
         int epoch = rest.nextInt();
@@ -104,7 +104,7 @@ final class FollowerTranscript extends Transcript {
             }
             case FollowerEffect.StartFreshAt(var offset) -> {
                 log.startFreshAt(offset);
-                yield "start fresh at " + offset;
+                yield "restart log at " + offset;
             }
             case FollowerEffect.Acknowledge(_, var offset) -> "ack " + offset;
             case FollowerEffect.HighWatermark(var offset) -> {
@@ -113,7 +113,7 @@ final class FollowerTranscript extends Transcript {
             }
             case FollowerEffect.LogStart(var offset) -> {
                 log.logStart(offset);
-                yield "forget below " + offset;
+                yield "delete below " + offset;
             }
         };
     }

@@ -2,7 +2,7 @@ package io.moldau.broker.replication;
 
 import org.junit.jupiter.api.Test;
 
-/// What a leader says, as transcripts: see [LeaderTranscript].
+/// Tests the leader state machine with transcripts; see [LeaderTranscript].
 class LeaderReplicaTest {
     @Test
     void commitsWhatEveryoneInSyncHas() {
@@ -64,8 +64,8 @@ class LeaderReplicaTest {
                         """);
     }
 
-    /// Classic bug 10: the reply to an accepted change may be lost, and the one to a refused change
-    /// may be about the second copy of it.
+    /// Classic bug 10: the response to an accepted ISR change may be lost, and a rejection may
+    /// refer to a duplicate of a change that was accepted.
     @Test
     void waitsForWhoeverMayBeInSyncUntilTheMetadataSaysSo() {
         LeaderTranscript.with(ListLog.of("1"), 1, 2)
@@ -79,7 +79,7 @@ class LeaderReplicaTest {
                           accept 3 from 1
                         > ack 3 1 2
                           propose [1, 2, 3] in 0
-                        > refused
+                        > rejected
                         > append 1
                         > ack 2 2 1
                         > fence 3
@@ -91,7 +91,8 @@ class LeaderReplicaTest {
                         """);
     }
 
-    /// Elected, it would bring them back. So would one that is proposed already when they go.
+    /// If it were elected, it would bring the records back. So would a replica that is already
+    /// proposed when they are deleted.
     @Test
     void doesNotAskForAReplicaThatHasDeletedRecords() {
         LeaderTranscript.with(ListLog.of("1 1 1"), 1)
@@ -103,11 +104,11 @@ class LeaderReplicaTest {
                           accept 2 from 3
                         > ack 2 3 from 0
                         > wait 50
-                        > who
+                        > electable
                           electable []
                         > ack 2 3 from 2
                           propose [1, 2] in 0
-                        > who
+                        > electable
                           electable [2]
                         """);
     }
@@ -160,14 +161,14 @@ class LeaderReplicaTest {
                         > ack 2 0
                         > unfence 2
                           propose [1, 2] in 0
-                        > open 3 life 29
-                          refuse 3: STALE_BROKER_EPOCH
+                        > open 3 nodeEpoch 29
+                          reject 3: STALE_BROKER_EPOCH
                         > ack 3 0
                         """);
     }
 
-    /// What earlier leaders had committed may be more than this one knows, but it is all below the
-    /// beginning of its epoch.
+    /// Earlier leaders may have committed more than this leader knows of, but all of it is below
+    /// the start offset of its epoch.
     @Test
     void letsNobodyInBeforeTheBeginningOfItsEpoch() {
         LeaderTranscript.with(ListLog.of("1 1 1 1"), 1)
@@ -268,18 +269,18 @@ class LeaderReplicaTest {
                         """);
     }
 
-    /// Classic bug 6, KIP-320: a fetch from an older epoch, or a newer one.
+    /// Classic bug 6, KIP-320: a fetch with an older or a newer leader epoch.
     @Test
     void refusesFollowersOfOtherEpochs() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(
                         """
                         > open 2 in 4
-                          refuse 2: FENCED_LEADER_EPOCH
+                          reject 2: FENCED_LEADER_EPOCH
                         > open 2 in 6
-                          refuse 2: UNKNOWN_LEADER_EPOCH
+                          reject 2: UNKNOWN_LEADER_EPOCH
                         > open 7
-                          refuse 7: REPLICA_NOT_AVAILABLE
+                          reject 7: REPLICA_NOT_AVAILABLE
                         """);
     }
 
@@ -297,8 +298,7 @@ class LeaderReplicaTest {
                         """);
     }
 
-    /// Classic bug 5, KAFKA-13141: an answer about divergence says nothing about how far the
-    /// follower is.
+    /// Classic bug 5, KAFKA-13141: a diverging fetch must not update the follower's progress.
     @Test
     void takesNothingAsAcknowledgedThatDiverged() {
         LeaderTranscript.with(ListLog.of("1 1 3 3"), 1, 2)
@@ -325,8 +325,8 @@ class LeaderReplicaTest {
                         """);
     }
 
-    /// Records were deleted up to the middle of a batch. A new replica, and one that once began
-    /// there, can only take the batch as a whole.
+    /// Records were deleted up to the middle of a batch. A new replica, or one whose log started at
+    /// that offset, can only append the whole batch.
     @Test
     void aCopyOfTheLogBeginsWhereABatchDoes() {
         LeaderTranscript.with(ListLog.of("1 1 1 1 1 1").inBatchesOf(3).startingAt(4), 1)
@@ -347,8 +347,9 @@ class LeaderReplicaTest {
                         """);
     }
 
-    /// Found by the simulation: it kept a epoch's records below the log start, where nobody could
-    /// compare them, was elected, and showed them, or took its producer's retry for known.
+    /// Otherwise the follower could keep divergent records below the log start offset, where they
+    /// cannot be compared. Once elected, it would serve them or treat their producer's retry as a
+    /// duplicate.
     @Test
     void aFollowerWhoseLastEpochIsDeletedHereStartsAfresh() {
         LeaderTranscript.with(ListLog.of("1 2 2 2").startingAt(2), 1)
@@ -365,8 +366,8 @@ class LeaderReplicaTest {
                         """);
     }
 
-    /// It has what is committed, so nothing of another epoch is below the log start; and elected it
-    /// must know whose retries it sees.
+    /// An in-sync follower has all committed records, so it has no divergent records below the log
+    /// start offset. If elected, it needs their producer state to detect retries.
     @Test
     void aFollowerInSyncNeverStartsAfreshWhereItsLogIsCommitted() {
         LeaderTranscript.with(ListLog.of("1 1 1").startingAt(3).committedTo(3), 1, 2)
@@ -416,7 +417,7 @@ class LeaderReplicaTest {
                         """);
     }
 
-    /// Its disk was damaged while it was in sync: it must not be elected.
+    /// Its disk lost records while it was in sync, so it must not be elected.
     @Test
     void aFollowerThatLostCommittedRecordsLeavesAtOnce() {
         LeaderTranscript.with(ListLog.of("1 1 1").committedTo(3), 1, 2, 3)
@@ -437,7 +438,7 @@ class LeaderReplicaTest {
                 .check(
                         """
                         > open 4
-                          refuse 4: REPLICA_NOT_AVAILABLE
+                          reject 4: REPLICA_NOT_AVAILABLE
                         > replicas 1,2,3,4 1,2
                         > open 4
                           accept 4 from 0
@@ -456,7 +457,7 @@ class LeaderReplicaTest {
                         > open 3
                           accept 3 from 0
                         > replicas 1,2 1,2
-                          refuse 3: REPLICA_NOT_AVAILABLE
+                          reject 3: REPLICA_NOT_AVAILABLE
                         """);
     }
 
@@ -471,12 +472,12 @@ class LeaderReplicaTest {
                         > deposed
                         > ack 2 1
                         > open 2
-                          refuse 2: NOT_LEADER_OR_FOLLOWER
+                          reject 2: NOT_LEADER_OR_FOLLOWER
                         > wait 100000
                         """);
     }
 
-    /// Classic bug 11, KAFKA-15021: only who is in sync is waited for.
+    /// Classic bug 11, KAFKA-15021: the high watermark waits only for ISR members.
     @Test
     void doesNotWaitForThoseWhoAreCaughtUpButMayNotJoin() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)

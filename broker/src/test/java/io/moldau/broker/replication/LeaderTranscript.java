@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Scanner;
 import java.util.Set;
 
-/// Node 1 leads replicas 1, 2 and 3 in epoch 5; `min.insync.replicas` is 2. Node n is in its node
-/// epoch 10 · n, and an opening's session is the count of openings so far.
+/// Drives node 1 as the leader of replicas 1, 2 and 3 in epoch 5, with `min.insync.replicas` set
+/// to 2. Node n has node epoch 10 * n, and sessions are numbered from 1 in the order of the open
+/// requests.
 final class LeaderTranscript extends Transcript {
     static final int EPOCH = 5;
 
@@ -66,7 +67,7 @@ final class LeaderTranscript extends Transcript {
                 step(new LeaderEvent.Acknowledged(node, in, offset, start));
             }
             case "delete" -> log.logStart(rest.nextLong());
-            case "who" -> output.add("electable " + electable());
+            case "electable" -> output.add("electable " + electable());
             case "lost" -> step(new LeaderEvent.FollowerLost(rest.nextInt(), session));
             case "isr" -> metadata(image.replicas(), nodes(rest.next()));
             case "elr" -> elr(nodes(rest.next()));
@@ -80,7 +81,7 @@ final class LeaderTranscript extends Transcript {
                 tellMetadata();
             }
             case "accepted" -> step(new LeaderEvent.IsrDecided(lastProposal, true));
-            case "refused" -> step(new LeaderEvent.IsrDecided(lastProposal, false));
+            case "rejected" -> step(new LeaderEvent.IsrDecided(lastProposal, false));
             case "wait" -> {
                 nowMs += rest.nextLong();
                 step(LeaderEvent.Tick.EVENT);
@@ -90,7 +91,8 @@ final class LeaderTranscript extends Transcript {
         }
     }
 
-    /// `open 2 at 7 after 4`, with `in EPOCH` and `life NODE_EPOCH` where they are unusual.
+    /// Parses `open 2 at 7 after 4`, optionally with `in EPOCH` and `nodeEpoch NODE_EPOCH` to
+    /// override the defaults.
     private void open(int node, Scanner rest) {
         long at = 0;
         int after = -1;
@@ -101,7 +103,7 @@ final class LeaderTranscript extends Transcript {
                 case "at" -> at = rest.nextLong();
                 case "after" -> after = rest.nextInt();
                 case "in" -> epoch = rest.nextInt();
-                case "life" -> life = rest.nextLong();
+                case "nodeEpoch" -> life = rest.nextLong();
                 default -> throw new IllegalArgumentException();
             }
         }
@@ -162,7 +164,7 @@ final class LeaderTranscript extends Transcript {
                         case LeaderEffect.Truncate(var node, _, var epoch, var end) ->
                                 "truncate %s: epoch %s ends at %s".formatted(node, epoch, end);
                         case LeaderEffect.Refuse(var node, _, var why, _) ->
-                                "refuse %s: %s".formatted(node, why);
+                                "reject %s: %s".formatted(node, why);
                         case LeaderEffect.HighWatermark(var offset) -> "committed " + offset;
                         case LeaderEffect.ProposeIsr proposal -> proposed(proposal);
                     });

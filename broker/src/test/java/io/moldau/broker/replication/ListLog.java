@@ -4,8 +4,7 @@ import io.moldau.log.EpochEnd;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A log that holds nothing of its records but their epochs: the dull way to answer what
-/// replication asks.
+/// A simple model of a log that stores only the epoch of each record.
 final class ListLog implements ReplicaLog {
     private final List<Integer> epochs = new ArrayList<>();
     private long start;
@@ -15,7 +14,7 @@ final class ListLog implements ReplicaLog {
     private boolean flushesLater;
     private int batchRecords = 1;
 
-    /// Records from offset 0 on, written as their epochs: "1 1 1 2".
+    /// Creates a log that starts at offset 0 from the epochs of its records, for example "1 1 1 2".
     static ListLog of(String epochs) {
         var log = new ListLog();
         for (var epoch : epochs.strip().split(" +", -1)) {
@@ -31,7 +30,7 @@ final class ListLog implements ReplicaLog {
         return this;
     }
 
-    /// Batches of so many records, where each has its own otherwise.
+    /// Sets the number of records per batch. The default is one.
     ListLog inBatchesOf(int records) {
         batchRecords = records;
         return this;
@@ -42,7 +41,7 @@ final class ListLog implements ReplicaLog {
         return this;
     }
 
-    /// Appends are promised by [#flush()] alone.
+    /// Makes appends ackable only after [#flush()].
     ListLog flushingLater() {
         flushesLater = true;
         return this;

@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Scanner;
 
-/// A test written as what was said: lines with `>` go in, the lines below each are what must come
-/// out.
+/// A test written as a transcript. Lines that start with `>` are inputs, and the lines below each
+/// are its expected effects.
 abstract class Transcript {
     static final long START_MS = 1_000_000;
 
     final List<String> output = new ArrayList<>();
     long nowMs = START_MS;
 
-    /// Does what the line says, and adds to the output what came of it.
+    /// Executes one input line and adds its effects to the output.
     abstract void enter(String word, Scanner rest);
 
     void check(String transcript) {

@@ -15,7 +15,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// What production answers, and in what room is left the beginning of another partition's records.
+/// A faulty Fetch handler that fills the remaining space of the production handler's response with
+/// a prefix of another partition's records.
 record FilledAnswers(RequestHandler<FetchRequestData, FetchResponseData> production)
         implements RequestHandler<FetchRequestData, FetchResponseData> {
     private static final int WITHOUT_SESSION = -1;

@@ -26,31 +26,33 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 
-/// Bugs that others had, planted: the simulator must find each of them.
+/// Known bugs of other systems, injected into replication. The simulator must detect each of them.
 ///
-/// It stands in production's package to reach into its parts, and nowhere but in tests.
+/// The enum is test code. It is in the production package so that it can override package-private
+/// methods.
 public enum Mutant implements Rules {
-    /// Commits on the ISR that is proposed, before anyone has agreed to it.
+    /// Commits based on the proposed ISR before the quorum has accepted it.
     COMMITS_ON_THE_PROPOSED_ISR(Mutant::proposedIsr, null),
-    /// Forgets a proposal when its answer does not come: KAFKA-13218 and its kin.
+    /// Forgets a proposal that gets no response (KAFKA-13218 and related bugs).
     FORGETS_A_PROPOSAL_THAT_FAILED(Mutant::forgetful, null),
-    /// Commits on the ISR of the metadata alone, whoever may have joined meanwhile.
+    /// Commits based only on the ISR in the metadata, ignoring replicas that may have joined since.
     COMMITS_ON_THE_KNOWN_ISR(Mutant::knownIsr, null),
-    /// Commits while too few are in sync: KIP-966.
+    /// Commits while the partition is under min ISR (KIP-966).
     COMMITS_BELOW_MIN_ISR(Mutant::belowMinIsr, null),
-    /// Takes a restarted follower for the one it was: KAFKA-15221, KIP-903.
+    /// Treats a restarted follower as its previous incarnation (KAFKA-15221, KIP-903).
     IGNORES_NODE_EPOCHS(Mutant::noNodeEpoch, null),
-    /// Believes any follower that its log is a part of the leader's.
+    /// Assumes that a follower's log has not diverged.
     NEVER_DIVERGES(Mutant::trusting, null),
-    /// Cuts to the high watermark when it begins to follow: KIP-101.
+    /// Truncates to the high watermark when it starts to follow (KIP-101).
     CUTS_TO_THE_HIGH_WATERMARK(null, Mutant::cutting),
-    /// Takes the first answer about divergence for the last: KAFKA-6361, KIP-279.
+    /// Treats the first diverging epoch response as final (KAFKA-6361, KIP-279).
     CONVERGES_IN_ONE_STEP(null, Mutant::oneStep),
-    /// Compares terms instead of records: KAFKA-10706, KAFKA-15608.
+    /// Sends the log's latest epoch instead of the epoch of its last record (KAFKA-10706,
+    /// KAFKA-15608).
     COMPARES_EPOCHS(null, Mutant::terms),
-    /// Acknowledges what is written and not yet synced, where the topic asks for more.
+    /// Acknowledges records before the sync that the topic requires.
     ACKNOWLEDGES_BEFORE_THE_SYNC(Mutant::eagerLeader, Mutant::eager),
-    /// Syncs later than it says.
+    /// Reports a sync as complete before the data is durable.
     LIES_ABOUT_SYNCS(null, null) {
         @Override
         public boolean liesAboutFlushes() {
@@ -62,67 +64,67 @@ public enum Mutant implements Rules {
             return disk.deafTo((order, _) -> order == DiskOrder.FORCE);
         }
     },
-    /// Syncs what files hold, and not that they are there.
+    /// Syncs file contents but not directory entries.
     SYNCS_NO_NAMES(null, null) {
         @Override
         public Disk disk(SimDisk disk) {
             return disk.deafTo((order, _) -> order == DiskOrder.SYNC_DIRECTORY);
         }
     },
-    /// Recovery looks at sizes and not at checksums, and keeps what is torn.
+    /// Recovery checks batch sizes but not checksums, and so keeps torn batches.
     KEEPS_TORN_BATCHES(null, null) {
         @Override
         public void beforeRecovery(SimDisk disk, Path root) {
             TornBatches.keep(disk, root);
         }
     },
-    /// The controller waits for the answer to a command that was lost.
+    /// The controller waits indefinitely for the response to a lost command.
     WAITS_FOR_LOST_ANSWERS(null, null) {
         @Override
         public boolean waitsForLostAnswers() {
             return true;
         }
     },
-    /// Acts on metadata from before its own registration: what it led once, it leads again.
+    /// Acts on metadata from before its own registration, and so resumes its previous leaderships.
     ACTS_BEFORE_ITS_REGISTRATION(null, null) {
         @Override
         public boolean actsBeforeRegistration() {
             return true;
         }
     },
-    /// Comes back with less than it had and does not say so: KIP-966.
+    /// Restarts with lost records and does not report the unclean shutdown (KIP-966).
     HIDES_UNCLEAN_STOPS(null, null) {
         @Override
         public boolean tellsOfUncleanStops() {
             return false;
         }
     },
-    /// Notes that the machine has restarted before the cluster knows: killed in between, it comes
-    /// back as clean.
+    /// Records the machine's reboot locally before the cluster knows of it. If the node is killed
+    /// in between, it registers as cleanly shut down.
     FORGETS_UNCLEAN_STOPS_TOO_EARLY(null, null) {
         @Override
         public boolean forgetsUncleanStopsTooEarly() {
             return true;
         }
     },
-    /// Answers a producer when the leader alone has the record.
+    /// Acknowledges a produce when only the leader has the record.
     ANSWERS_BEFORE_COMMIT(null, null) {
         @Override
         public boolean answersBeforeCommit() {
             return true;
         }
     },
-    /// Has new replicas begin at the log start, though that may lie within a batch.
+    /// Starts new replicas at the log start offset, even if that is inside a batch.
     BEGINS_REPLICAS_WITHIN_A_BATCH(Mutant::even, null),
-    /// Answers a deletion of records when the leader has forgotten them: the next one has them
-    /// again.
+    /// Responds to DeleteRecords when only the leader has deleted the records, so that they
+    /// reappear under the next leader.
     ANSWERS_DELETIONS_AT_ONCE(null, null) {
         @Override
         public boolean answersDeletionsAtOnce() {
             return true;
         }
     },
-    /// Goes by a setting of its own for `min.insync.replicas`, and elections by the cluster's.
+    /// The leader uses a per-node `min.insync.replicas`, while elections use the cluster's value.
     HAS_A_MIN_ISR_OF_ITS_OWN(null, null) {
         @Override
         public int minIsr(String topic, ClusterImage image, ConfigService settings) {
@@ -138,7 +140,7 @@ public enum Mutant implements Rules {
                     : Integer.parseInt(ofNode);
         }
     },
-    /// Uses an answer's last bytes for the beginning of a batch, with which a consumer is stuck.
+    /// Fills the last bytes of a response with a partial batch, on which a consumer stalls.
     FILLS_ANSWERS_WITH_PARTS(null, null) {
         @Override
         public RequestHandler<FetchRequestData, FetchResponseData> fetching(
@@ -146,7 +148,7 @@ public enum Mutant implements Rules {
             return new FilledAnswers(production);
         }
     },
-    /// Appends a retry as if it were new.
+    /// Appends a retried batch as if it were new.
     FORGETS_PRODUCERS(null, null) {
         @Override
         public boolean recognizesRetries() {
@@ -299,7 +301,7 @@ public enum Mutant implements Rules {
         };
     }
 
-    /// A follower whose effects are other ones.
+    /// Returns a follower whose effects are rewritten by `change`.
     private static FollowerReplica changing(
             Service service, BiFunction<FollowerEffect, ReplicaLog, List<FollowerEffect>> change) {
         return new Obedient(service) {
@@ -375,7 +377,7 @@ public enum Mutant implements Rules {
         return new Obedient(new Service(service.image(), log, service.settings(), service.nowMs()));
     }
 
-    /// Promises whatever it holds.
+    /// Reports all records as ackable, whether or not they are flushed.
     private static final class HastyLog extends SameLog {
         HastyLog(ReplicaLog log) {
             super(log);
@@ -387,7 +389,7 @@ public enum Mutant implements Rules {
         }
     }
 
-    /// Takes the log start for the beginning of a batch.
+    /// Treats every offset, including the log start offset, as a batch boundary.
     private static final class EvenLog extends SameLog {
         EvenLog(ReplicaLog log) {
             super(log);

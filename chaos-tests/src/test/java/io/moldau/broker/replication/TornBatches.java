@@ -7,11 +7,12 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// What a recovery that checks no checksums would keep.
+/// Simulates a recovery that does not verify checksums.
 final class TornBatches {
     private TornBatches() {}
 
-    /// Gives every batch that is there in full length the checksum of what it holds.
+    /// Rewrites the checksum of every full-length batch to match its contents, so that recovery
+    /// keeps it.
     static void keep(SimDisk disk, Path root) {
         for (var folder : disk.list(root)) {
             for (var name : disk.list(root.resolve(folder))) {

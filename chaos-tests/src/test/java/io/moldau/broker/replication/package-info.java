@@ -1,2 +1,2 @@
-/// Bugs planted into the replication cores, for the simulator to find.
+/// Bugs that are injected into the replication state machines, which the simulator must detect.
 package io.moldau.broker.replication;

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// How far one follower of one partition was told. Belongs to the partition's shard.
+/// The leader's send state for one follower of one partition. Confined to the partition's shard
+/// thread.
 public final class Cursor {
     private static final long NOTHING = -1;
 
@@ -39,17 +40,17 @@ public final class Cursor {
         this.session = session;
     }
 
-    /// The follower.
+    /// Returns the follower's node id.
     public int nodeId() {
         return stream.nodeId();
     }
 
-    /// Of the follower's registration, as it told itself.
+    /// Returns the node epoch that the follower reported.
     public long nodeEpoch() {
         return stream.nodeEpoch();
     }
 
-    /// Never the same for two cursors of this process.
+    /// Returns an id that is unique among the cursors of this process.
     public long session() {
         return session;
     }
@@ -62,7 +63,7 @@ public final class Cursor {
         return handle;
     }
 
-    /// Records are pushed from `fromOffset` on.
+    /// Accepts the open request and starts sending records at `fromOffset`.
     public void accept(long fromOffset) {
         nextOffset = fromOffset;
         answer =
@@ -71,7 +72,7 @@ public final class Cursor {
         ready();
     }
 
-    /// The follower must cut its log and open again.
+    /// Tells the follower to truncate its log and open again.
     public void diverge(int epoch, long endOffset) {
         nextOffset = NOTHING;
         answer =
@@ -84,9 +85,10 @@ public final class Cursor {
         ready();
     }
 
-    /// Nothing is pushed any more; the follower opens again when it knows better.
+    /// Stops sending records and returns an error. The follower opens again after a backoff or a
+    /// metadata change.
     ///
-    /// @param leaderEpoch as this node knows it
+    /// @param leaderEpoch the leader epoch known to this node
     public void refuse(Errors error, int leaderEpoch) {
         nextOffset = NOTHING;
         answer =
@@ -99,22 +101,22 @@ public final class Cursor {
         ready();
     }
 
-    /// True while records are pushed.
+    /// Returns true while records are being sent to the follower.
     public boolean isAccepted() {
         return nextOffset >= 0;
     }
 
-    /// The next record to be sent; -1 unless accepted.
+    /// Returns the next offset to send, or -1 if the follower is not accepted.
     public long nextOffset() {
         return nextOffset;
     }
 
-    /// Records up to here are in a frame.
+    /// Records that everything below `offset` was added to a frame.
     public void sentUpTo(long offset) {
         nextOffset = offset;
     }
 
-    /// Where the follower's log starts, as it last said; -1 before it did.
+    /// Returns the log start offset that the follower last reported, or -1 before its first report.
     public long logStartOffset() {
         return logStartOffset;
     }
@@ -123,7 +125,7 @@ public final class Cursor {
         logStartOffset = offset;
     }
 
-    /// Has the partition [LedPartition#fill] a frame soon.
+    /// Queues this cursor, so that the sender calls [LedPartition#fill] for it.
     public void ready() {
         if (!queued && !ended) {
             queued = true;
@@ -131,7 +133,8 @@ public final class Cursor {
         }
     }
 
-    /// The same, but within a few milliseconds: for news that can wait for records to go with.
+    /// Queues this cursor after a few milliseconds. Used for offset updates, which can wait to be
+    /// sent together with records.
     public void readySoon() {
         if (!queued && !queuedSoon && !ended && isAccepted()) {
             queuedSoon = true;
@@ -139,19 +142,20 @@ public final class Cursor {
         }
     }
 
-    /// Whether an answer waits to be sent.
+    /// Returns true if a response is waiting to be sent.
     public boolean isAnswerDue() {
         return answer != null;
     }
 
-    /// Whether the follower does not know this yet.
+    /// Returns true if a response is pending or the offsets differ from those last sent.
     public boolean isNews(long highWatermark, long logStartOffset) {
         return answer != null
                 || highWatermark != highWatermarkSent
                 || logStartOffset != logStartSent;
     }
 
-    /// News with the answer that is due, if one is.
+    /// Builds the next update, including the pending response if there is one, and records its
+    /// offsets as sent.
     public Update.Builder news(
             int leaderEpoch, long highWatermark, long logStartOffset, long logEndOffset) {
         var update =
@@ -170,18 +174,18 @@ public final class Cursor {
         return update;
     }
 
-    /// The time for news that could wait has come.
+    /// Called when the delay of [#readySoon()] has expired.
     void onSoon() {
         queuedSoon = false;
         ready();
     }
 
-    /// Asked by the sender when the cursor's turn has come.
+    /// Called by the sender when it takes this cursor from its queue.
     void dequeued() {
         queued = false;
     }
 
-    /// Nothing is said to this follower any more.
+    /// Closes the cursor. Nothing more is sent for it.
     void end() {
         ended = true;
         nextOffset = NOTHING;

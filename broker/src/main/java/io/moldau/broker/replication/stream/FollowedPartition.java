@@ -4,22 +4,26 @@ import io.moldau.broker.shard.Shard;
 import io.moldau.proto.replication.Update;
 import java.nio.ByteBuffer;
 
-/// A partition of the follower's node, as its link to the leader's node sees it. Everything is
-/// called on its shard.
+/// The callbacks through which a follower partition receives the events of the stream to its
+/// leader. They run on the partition's shard thread.
 public interface FollowedPartition {
-    /// Any thread.
+    /// May be called from any thread.
     Shard shard();
 
-    /// A stream to the leader's node stands: the partition may open itself on it.
+    /// Called when a stream to the leader's node is established. The partition may now send an open
+    /// request on it.
     void onConnected(LeaderStream stream);
 
-    /// The stream broke. What it brought before was delivered before.
+    /// Called when the stream has closed, after all of its earlier updates were delivered.
     void onDisconnected(LeaderStream stream);
 
-    /// @param handle the one that the partition got when it opened itself
-    /// @param records good until this returns
+    /// Delivers an update from the leader.
+    ///
+    /// @param handle the handle of the partition's open request
+    /// @param records valid only until this method returns
     void onUpdate(LeaderStream stream, int handle, Update update, ByteBuffer records);
 
-    /// An update was not taken because of a mistake here: what follows would leave a gap.
+    /// Called when processing an update threw an exception. Applying later updates would leave a
+    /// gap in the log.
     void onMissed(LeaderStream stream, int handle, RuntimeException cause);
 }

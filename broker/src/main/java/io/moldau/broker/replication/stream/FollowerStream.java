@@ -25,13 +25,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's end of the stream to one follower's node.
+/// The leader's end of the stream to one follower node.
 ///
-/// What arrives is handed to the partitions' shards at once; what their shards send is put in one
-/// row. Bytes of records that were sent and not yet taken are bounded, so a follower that is slow
-/// or stuck holds no more memory than that.
+/// Incoming messages are dispatched to the partitions' shards immediately, and outgoing frames from
+/// all shards go through one queue. The record bytes in flight are bounded, which limits the memory
+/// that a slow or stalled follower can hold.
 final class FollowerStream implements StreamObserver<FollowerFrame> {
-    /// What gRPC may hold for a socket that is not written to.
+    /// The bytes that gRPC may buffer while the socket is not writable.
     private static final int READY_BYTES = 512 * 1024;
 
     private static final OutgoingFrame EMPTY =
@@ -55,7 +55,7 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
         call.setOnReadyThreshold(READY_BYTES);
         call.setOnReadyHandler(this::unblock);
         call.setOnCancelHandler(this::end);
-        send(EMPTY); // The stream stands.
+        send(EMPTY); // Tells the follower that the stream is established.
     }
 
     int nodeId() {
@@ -66,13 +66,13 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
         return hello.getNodeEpoch();
     }
 
-    /// Bytes of records that may be sent now. Any thread.
+    /// Returns the record bytes that may be sent now. May be called from any thread.
     int credit() {
         return call.isReady() ? side.windowBytes() - sentUnsettled.get() : 0;
     }
 
-    /// Sends `frame` behind what was sent before, and frees it. Whichever thread finds the row
-    /// unattended sends for all. Any thread.
+    /// Sends `frame` after all earlier frames and releases it. The thread that finds the queue idle
+    /// drains it for all threads. May be called from any thread.
     void send(OutgoingFrame frame) {
         sentUnsettled.addAndGet(frame.recordsBytes());
         outbox.add(frame);
@@ -102,10 +102,10 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
             return;
         }
         if (hello == null) {
-            fail("the first frame says not who follows");
+            fail("the first frame must identify the follower");
             return;
         }
-        frame.getDoubtsList().forEach(this::doubt); // Before the handle is closed.
+        frame.getDoubtsList().forEach(this::doubt); // Before the handles are closed.
         frame.getClosedList().forEach(this::close);
         frame.getOpensList().forEach(this::open);
         acknowledge(frame.getAcksList());
@@ -135,8 +135,8 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
         var cursor = new Cursor(this, sender, partition, open.getHandle(), side.nextSession());
         cursors.put(open.getHandle(), cursor);
         shard.offer(() -> {
-            // Once the follower has a newer stream, a late frame of this one must not take its
-            // place.
+            // Once the follower has a newer stream, a late request on this one must not replace its
+            // cursor.
             if (!ended.get()) {
                 partition.onOpened(
                         cursor,
@@ -145,7 +145,7 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
                         open.getLastFetchedEpoch());
             }
         });
-        if (ended.get()) { // It may have missed the end's round.
+        if (ended.get()) { // The stream may have closed without seeing this cursor.
             close(open.getHandle());
         }
     }
@@ -158,7 +158,7 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
     }
 
     private void acknowledge(List<Ack> acks) {
-        if (acks.size() == 1) { // The usual case.
+        if (acks.size() == 1) { // The common case.
             var ack = acks.getFirst();
             var cursor = cursors.get(ack.getHandle());
             if (cursor != null) {
@@ -230,17 +230,19 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
         cursor.partition().onLost(cursor);
     }
 
-    /// The refusal takes its place in the row: a call is ended by whoever sends.
+    /// Fails the stream. The error goes through the queue, because only the draining thread may
+    /// close the call.
     private void fail(String why) {
         refusal = Status.FAILED_PRECONDITION.withDescription(why);
         end();
         send(EMPTY);
     }
 
-    /// Ends the stream from this side: the follower's node has a newer one, or this node stops.
+    /// Closes the stream from this side, because the follower has a newer stream or this node is
+    /// shutting down.
     void cut() {
         if (!ended.get()) {
-            fail("the stream was replaced");
+            fail("the stream was replaced or the leader is shutting down");
         }
     }
 
@@ -251,11 +253,11 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
 
     @Override
     public void onCompleted() {
-        fail("the follower is done");
+        fail("the follower closed the stream");
     }
 
-    /// Tells every partition at once that this follower is gone. Frames still in the row are freed
-    /// by whoever sends.
+    /// Notifies all partitions immediately that the follower has disconnected. The draining thread
+    /// releases the frames that are still queued.
     private void end() {
         if (!ended.compareAndSet(false, true)) {
             return;

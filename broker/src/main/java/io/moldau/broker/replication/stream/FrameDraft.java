@@ -12,7 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/// A frame that is being put together on one shard.
+/// Builds one outgoing frame on a shard thread.
 public final class FrameDraft {
     private static final int UPDATES_MAX = 2_000;
 
@@ -24,7 +24,7 @@ public final class FrameDraft {
         this.bytesMax = bytesMax;
     }
 
-    /// Bytes of records that still fit; a first batch is taken even if it is larger.
+    /// Returns the record bytes that still fit. A first batch is accepted even if it is larger.
     public int room() {
         return bytesMax - records.readableBytes();
     }
@@ -37,16 +37,16 @@ public final class FrameDraft {
         return room() <= 0 || header.getUpdatesCount() >= UPDATES_MAX;
     }
 
-    /// Adds news without records.
+    /// Adds an update without records.
     public void add(Update.Builder update) {
         header.addUpdates(update);
     }
 
-    /// Adds news with records, which are read here and now, with as few calls as the disk needs.
-    /// Takes over the caller's reference to the slice.
+    /// Adds an update with records, which are read immediately with as few system calls as
+    /// possible. Releases the caller's reference to the slice.
     ///
-    /// @param check is shown what was read, and throws what is to be thrown
-    /// @throws UncheckedIOException the disk refused; nothing was added
+    /// @param check validates the bytes that were read, and throws if they are invalid
+    /// @throws UncheckedIOException on a disk error, in which case nothing is added
     public void add(Update.Builder update, WholeBatches batches, Consumer<ByteBuffer> check) {
         var slice = batches.slice();
         int length = slice.length();
@@ -59,7 +59,7 @@ public final class FrameDraft {
                 int left = length - (records.writerIndex() - start);
                 int count = records.writeBytes(slice.channel(), position, left);
                 if (count <= 0) {
-                    throw new EOFException("a segment ends before its records do");
+                    throw new EOFException("unexpected end of segment file while reading records");
                 }
                 position += count;
             }
@@ -76,7 +76,7 @@ public final class FrameDraft {
         }
     }
 
-    /// Adds news with records that are in memory already.
+    /// Adds an update with records that are already in memory.
     public void add(Update.Builder update, ByteBuffer batch) {
         makeRoomFor(batch.remaining());
         header.addUpdates(update.setRecordsBytes(batch.remaining()));
@@ -93,7 +93,7 @@ public final class FrameDraft {
         return new OutgoingFrame(header.build(), records);
     }
 
-    /// Gives the memory back; for a draft that is not finished.
+    /// Releases the buffer of a frame that will not be sent.
     void drop() {
         records.release();
     }

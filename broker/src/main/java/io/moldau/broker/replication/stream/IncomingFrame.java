@@ -13,14 +13,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A frame that was received: the header is parsed, the records stay where the socket put them.
+/// A received frame. The header is parsed, and the records stay in the network buffers.
 final class IncomingFrame implements RecordsFrame {
     private static final int HEADER_TAG =
             WireFormat.WIRETYPE_LENGTH_DELIMITED | LeaderFrame.HEADER_FIELD_NUMBER << 3;
     private static final int RECORDS_TAG =
             WireFormat.WIRETYPE_LENGTH_DELIMITED | LeaderFrame.RECORDS_FIELD_NUMBER << 3;
 
-    /// What a thread joins records in that lie in more than one piece.
+    /// A per-thread buffer for records that span several network buffers.
     private static final ThreadLocal<ByteBuffer> JOINED =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(64 * 1024));
 
@@ -37,9 +37,9 @@ final class IncomingFrame implements RecordsFrame {
         this.memory = memory;
     }
 
-    /// Reads a frame off the network, and keeps the network's memory where it can.
+    /// Reads a frame, and retains the network buffers instead of copying them if possible.
     ///
-    /// @throws IOException it is not one
+    /// @throws IOException if the frame is malformed
     static IncomingFrame read(InputStream in) throws IOException {
         var header = LeaderHeader.getDefaultInstance();
         int tag = in.read();
@@ -51,12 +51,12 @@ final class IncomingFrame implements RecordsFrame {
             return new IncomingFrame(header, List.of(), 0, InputStream.nullInputStream());
         }
         if (tag != RECORDS_TAG) {
-            throw new IOException("a leader's frame has the unknown tag " + tag);
+            throw new IOException("leader frame has unknown tag " + tag);
         }
         int length = lengthFrom(in);
         if (length != in.available()) {
             throw new IOException(
-                    "a leader's frame tells of %s bytes of records and has %s"
+                    "leader frame declares %s bytes of records but contains %s"
                             .formatted(length, in.available()));
         }
         if (in instanceof HasByteBuffer source
@@ -73,12 +73,13 @@ final class IncomingFrame implements RecordsFrame {
     private static int lengthFrom(InputStream in) throws IOException {
         int length = CodedInputStream.readRawVarint32(in.read(), in);
         if (length < 0 || length > in.available()) {
-            throw new IOException("a field of a leader's frame has the length " + length);
+            throw new IOException("leader frame has a field with invalid length " + length);
         }
         return length;
     }
 
-    /// The mark keeps what is passed over.
+    /// Returns slices of the network buffers. The mark prevents skipped buffers from being
+    /// released.
     private static List<ByteBuffer> pieces(InputStream in, HasByteBuffer source, int length)
             throws IOException {
         var pieces = new ArrayList<ByteBuffer>();
@@ -105,8 +106,9 @@ final class IncomingFrame implements RecordsFrame {
         return recordsBytes;
     }
 
-    /// A stretch of the records: where the network put it, or joined in memory of the calling
-    /// thread. Good until the frame is closed, and until the same thread asks again.
+    /// Returns a range of the records, either as a slice of a network buffer or copied into the
+    /// calling thread's buffer. It is valid until the frame is closed or the same thread calls this
+    /// method again.
     ByteBuffer records(int offset, int length) {
         if (length == 0) {
             return ByteBuffer.allocate(0);

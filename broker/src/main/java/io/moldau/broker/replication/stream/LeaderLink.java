@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What this node follows at one other: the partitions, and the stream, dialled again as long as
-/// there are any.
+/// This node's connection to one leader node. It holds the partitions that are replicated from that
+/// node, and reconnects the stream as long as there are any.
 final class LeaderLink {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderLink.class);
     private static final long FIRST_PAUSE_MS = 20;
@@ -43,7 +43,7 @@ final class LeaderLink {
         return side.anyShard();
     }
 
-    /// On the partition's shard.
+    /// Must run on the partition's shard thread.
     void add(FollowedPartition partition) {
         partitions.add(partition);
         var stream = standing;
@@ -58,13 +58,14 @@ final class LeaderLink {
         partitions.remove(partition);
     }
 
-    /// Something changed that may let a dial succeed which did not before.
+    /// Resets the backoff and connects now, because a change may let a connection attempt succeed.
     synchronized void hurry() {
         pauseMs = FIRST_PAUSE_MS;
         dial();
     }
 
-    /// Ends a stream of an earlier registration of this node; the next one says who it is now.
+    /// Closes the stream if it was opened under an earlier node epoch of this node. The next stream
+    /// reports the current epoch.
     synchronized void renew() {
         if (dialled != null && dialledEpoch != side.nodeEpoch()) {
             pauseMs = FIRST_PAUSE_MS;

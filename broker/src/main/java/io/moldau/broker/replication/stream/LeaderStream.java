@@ -24,11 +24,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The follower's end of one stream to a leader's node, from its dialling to its break; then there
-/// is a new one.
+/// The follower's end of one stream to a leader node. A reconnect creates a new instance.
 ///
-/// What arrives is handed to the partitions' shards at once, with the memory that it came in. What
-/// they have to say is gathered and sent once a round.
+/// Incoming frames are dispatched to the partitions' shards immediately, without copying. The
+/// partitions' outgoing messages are batched and sent once per round of shard tasks.
 public final class LeaderStream {
     private final LeaderLink link;
     private final long session;
@@ -50,7 +49,7 @@ public final class LeaderStream {
                         Wire.FOLLOW,
                         CallOptions.DEFAULT
                                 .withExecutor(Runnable::run)
-                                // One batch may be as large as a topic allows.
+                                // A single batch can be as large as its topic allows.
                                 .withMaxInboundMessageSize(Integer.MAX_VALUE));
     }
 
@@ -60,7 +59,7 @@ public final class LeaderStream {
         call.sendMessage(FollowerFrame.newBuilder().setHello(hello).build());
     }
 
-    /// Rises with every stream of this node.
+    /// Returns an id that increases with every stream of this node.
     public long session() {
         return session;
     }
@@ -73,8 +72,8 @@ public final class LeaderStream {
         return stands;
     }
 
-    /// Asks for a partition's records; what arrives for it from now on carries the handle that is
-    /// returned. What was opened before for the same partition is to be [#close]d first.
+    /// Requests a partition's records, and returns the handle that identifies its updates from now
+    /// on. The caller must first [#close] the partition's previous handle.
     public int open(FollowedPartition partition, Open.Builder request) {
         int handle = handles.incrementAndGet();
         opened.put(handle, partition);
@@ -85,7 +84,7 @@ public final class LeaderStream {
         return handle;
     }
 
-    /// The topic's id as the contract has it.
+    /// Converts a topic id to its protobuf form.
     public static Uuid idOf(org.apache.kafka.common.Uuid id) {
         return Uuid.newBuilder()
                 .setHigh(id.getMostSignificantBits())
@@ -104,7 +103,7 @@ public final class LeaderStream {
         flushSoon(shard);
     }
 
-    /// What came under this handle for `offset` cannot be what was written.
+    /// Reports to the leader that the records received under this handle at `offset` are invalid.
     public void doubt(Shard shard, int handle, long offset) {
         synchronized (sending) {
             pending.addDoubts(Doubt.newBuilder().setHandle(handle).setOffset(offset));
@@ -112,7 +111,7 @@ public final class LeaderStream {
         flushSoon(shard);
     }
 
-    /// Nothing more is wanted under this handle.
+    /// Stops the updates for this handle.
     public void close(Shard shard, int handle) {
         if (opened.remove(handle) != null) {
             synchronized (sending) {
@@ -122,7 +121,8 @@ public final class LeaderStream {
         }
     }
 
-    /// After what the shard has before it: much of that has something to say, too.
+    /// Schedules a flush after the shard's queued tasks, many of which add messages to the same
+    /// frame.
     private void flushSoon(Shard shard) {
         if (!flushDue.getAndSet(true) && !shard.offer(this::flush)) {
             flushDue.set(false);
@@ -143,7 +143,7 @@ public final class LeaderStream {
 
     void cut() {
         end();
-        call.cancel("the link is closed", null);
+        call.cancel("the follower closed the stream", null);
     }
 
     private void end() {
@@ -178,7 +178,7 @@ public final class LeaderStream {
         }
     }
 
-    /// One frame on its way to the shards; the last of them frees it.
+    /// Dispatches one frame to the shards. The last shard to finish releases it.
     private final class Delivery {
         private final IncomingFrame frame;
         private final AtomicInteger shardsLeft = new AtomicInteger(1);
@@ -217,7 +217,7 @@ public final class LeaderStream {
             }
         }
 
-        @SuppressWarnings("CatchingUnchecked") // One partition's mistake is not the others'.
+        @SuppressWarnings("CatchingUnchecked") // A failure must not affect other partitions.
         private void deliver(Item item) {
             var update = item.update;
             try {

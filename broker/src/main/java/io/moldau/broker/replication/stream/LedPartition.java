@@ -2,29 +2,30 @@ package io.moldau.broker.replication.stream;
 
 import io.moldau.broker.shard.Shard;
 
-/// A partition of the leader's node, as the streams of its followers see it. Everything is called
-/// on its shard.
+/// The callbacks through which a partition receives the requests of its followers. They run on the
+/// partition's shard thread.
 public interface LedPartition {
-    /// Any thread.
+    /// May be called from any thread.
     Shard shard();
 
-    /// A follower asks for records. The partition answers, now or later, through the cursor.
+    /// Handles a follower's open request. The partition responds through the cursor, immediately or
+    /// later.
     ///
-    /// @param leaderEpoch in which the follower believes this node to lead
-    /// @param lastFetchedEpoch of the record before `fetchOffset`; -1 when there is none
+    /// @param leaderEpoch the leader epoch known to the follower
+    /// @param lastFetchedEpoch the epoch of the record before `fetchOffset`, or -1 if there is none
     void onOpened(Cursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch);
 
-    /// The follower has everything below `logEndOffset`.
+    /// Called when the follower has acknowledged all records below `logEndOffset`.
     void onAcknowledged(Cursor follower, long logEndOffset);
 
-    /// The records that the follower was sent for `offset` cannot be what was written.
+    /// Called when the follower reports that the records it received at `offset` are invalid.
     void onDoubted(Cursor follower, long offset);
 
-    /// The follower's stream broke, or it wants no more of this partition.
+    /// Called when the follower's stream has closed or the follower has closed this partition.
     void onLost(Cursor follower);
 
-    /// Adds to `frame` what the follower is to be told now, and moves its cursor. What remains
-    /// unsaid, because the frame is full, is said in a later one: then the cursor is
-    /// [Cursor#ready()] again.
+    /// Adds the follower's pending update and records to `frame`, and advances the cursor. If the
+    /// frame is too full for all records, the partition calls [Cursor#ready()] again to send the
+    /// rest in a later frame.
     void fill(Cursor follower, FrameDraft frame);
 }

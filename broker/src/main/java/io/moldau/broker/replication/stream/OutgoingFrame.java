@@ -14,10 +14,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
-/// A frame to be sent. Its records were read into one heap buffer by the thread that owns the
-/// partitions.
+/// A frame to send. The partitions' shard thread has read its records into one heap buffer.
 ///
-/// @param records the updates' records one after the other
+/// @param records the concatenated records of all updates
 record OutgoingFrame(LeaderHeader header, ByteBuf records) implements RecordsFrame {
     @Override
     public int recordsBytes() {
@@ -29,15 +28,15 @@ record OutgoingFrame(LeaderHeader header, ByteBuf records) implements RecordsFra
         records.release();
     }
 
-    /// The frame as gRPC takes it: its length is known, so that it goes into one buffer. Closing
-    /// the stream closes the frame.
+    /// Returns the frame as a stream for gRPC. The stream has a known length, so gRPC writes it
+    /// into one buffer. Closing the stream closes the frame.
     InputStream toStream() {
         return new FrameStream(this);
     }
 
     /// ```
     /// tag of LeaderFrame.header  | length | header
-    /// tag of LeaderFrame.records | length | records      (left out where there are none)
+    /// tag of LeaderFrame.records | length | records      (omitted if there are no records)
     /// ```
     private static final class FrameStream extends InputStream implements Drainable, KnownLength {
         private final OutgoingFrame frame;
@@ -97,7 +96,7 @@ record OutgoingFrame(LeaderHeader header, ByteBuf records) implements RecordsFra
             return copied().read(into, offset, length);
         }
 
-        /// For whoever does not drain: the network does.
+        /// The fallback for callers that read the stream. The network transport drains it instead.
         private InputStream copied() throws IOException {
             if (copy == null) {
                 var bytes = new ByteArrayOutputStream(sizeBytes);
@@ -113,7 +112,7 @@ record OutgoingFrame(LeaderHeader header, ByteBuf records) implements RecordsFra
         }
     }
 
-    /// The frame as bytes, for one that is read where it was made.
+    /// Serializes the frame, for a reader in the same process.
     byte[] toBytes() {
         try (var stream = toStream()) {
             return stream.readAllBytes();

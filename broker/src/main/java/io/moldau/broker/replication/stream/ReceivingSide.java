@@ -9,9 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a node does as a follower: one link to each node that leads something it keeps.
+/// The follower side of replication on this node. It has one link to each node that leads one of
+/// this node's partitions.
 public final class ReceivingSide implements AutoCloseable {
-    /// The connection to a node; null while nobody knows where it is.
+    /// Supplies the channel to a node, or null while its address is unknown.
     @FunctionalInterface
     public interface Dialler {
         @Nullable Channel to(int nodeId);
@@ -26,8 +27,8 @@ public final class ReceivingSide implements AutoCloseable {
     private final Map<Integer, LeaderLink> links = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /// @param nodeEpoch of this node's own registration; -1 before it has one, and nothing is
-    ///   followed until then
+    /// @param nodeEpoch supplies this node's epoch, or -1 before it has registered; no stream is
+    ///     opened until then
     public ReceivingSide(
             int nodeId, String clusterId, LongSupplier nodeEpoch, Dialler dialler, Shards shards) {
         this.nodeId = nodeId;
@@ -37,12 +38,14 @@ public final class ReceivingSide implements AutoCloseable {
         this.shards = shards;
     }
 
-    /// From now on `partition` is told of streams to that node. On its shard.
+    /// Subscribes `partition` to the stream to the leader's node. Must run on the partition's shard
+    /// thread.
     public void follow(int leaderId, FollowedPartition partition) {
         links.computeIfAbsent(leaderId, id -> new LeaderLink(this, id)).add(partition);
     }
 
-    /// On the partition's shard, which has closed what it opened.
+    /// Unsubscribes `partition`, which must close its own handle. Must run on the partition's shard
+    /// thread.
     public void unfollow(int leaderId, FollowedPartition partition) {
         var link = links.get(leaderId);
         if (link != null) {
@@ -50,7 +53,7 @@ public final class ReceivingSide implements AutoCloseable {
         }
     }
 
-    /// That node registered, or moved: it is worth trying at once.
+    /// Reconnects without backoff, because the node has registered or changed its address.
     public void hurry(int leaderId) {
         var link = links.get(leaderId);
         if (link != null) {
@@ -58,7 +61,8 @@ public final class ReceivingSide implements AutoCloseable {
         }
     }
 
-    /// This node may have registered anew: streams of its former epoch are of no use.
+    /// Closes the streams that were opened under an earlier node epoch, in case this node has
+    /// registered again.
     public void renew() {
         links.values().forEach(LeaderLink::renew);
     }

@@ -4,10 +4,10 @@ import io.moldau.proto.replication.LeaderHeader;
 import io.moldau.proto.replication.Update;
 import java.util.List;
 
-/// What a leader sends: news of partitions, and their records behind them.
+/// A frame from a leader: partition updates followed by their records.
 ///
-/// On its way out it owns the buffers with the records, on its way in the memory that the network
-/// gave: whoever is done with it says [#close()], once.
+/// An outgoing frame owns its record buffer, and an incoming frame owns its network buffers. The
+/// last user must call [#close()] exactly once.
 sealed interface RecordsFrame extends AutoCloseable permits OutgoingFrame, IncomingFrame {
     LeaderHeader header();
 
@@ -15,7 +15,6 @@ sealed interface RecordsFrame extends AutoCloseable permits OutgoingFrame, Incom
         return header().getUpdatesList();
     }
 
-    /// Records in the frame, in bytes.
     int recordsBytes();
 
     @Override

@@ -11,12 +11,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// What a node does as a leader: serves the streams of the nodes that follow it.
+/// The leader side of replication on this node. It serves the streams of follower nodes.
 public final class SendingSide implements AutoCloseable {
-    /// Bytes of records that may be under way to one follower's node.
+    /// The maximum record bytes in flight to one follower node.
     public static final int WINDOW_BYTES = 4 * 1024 * 1024;
 
-    /// Finds a partition of this node, by any thread; null when it is not here.
+    /// Looks up a partition on this node, and returns null if there is none. May be called from any
+    /// thread.
     @FunctionalInterface
     public interface LedPartitions {
         @Nullable LedPartition find(Uuid topicId, int partition);
@@ -36,7 +37,7 @@ public final class SendingSide implements AutoCloseable {
         this.windowBytes = windowBytes;
     }
 
-    /// To be served where calls run on the event loop: nothing here blocks.
+    /// Returns the gRPC service. It never blocks, so its calls should run on the event loop.
     public ServerServiceDefinition service() {
         return ServerServiceDefinition.builder(ReplicationGrpc.SERVICE_NAME)
                 .addMethod(
@@ -59,18 +60,19 @@ public final class SendingSide implements AutoCloseable {
         return sessions.incrementAndGet();
     }
 
-    /// One sentence for the follower's operator, or null.
+    /// Returns the reason to reject the follower, worded for its operator, or null to accept it.
     @Nullable String refusalOf(Hello hello) {
         if (!hello.getClusterId().equals(clusterId)) {
-            return "node %s is of cluster %s, this one of %s"
+            return "node %s belongs to cluster %s, but this node belongs to cluster %s"
                     .formatted(hello.getNodeId(), hello.getClusterId(), clusterId);
         }
         return hello.getLeaderId() == nodeId
                 ? null
-                : "this is node %s and not node %s".formatted(nodeId, hello.getLeaderId());
+                : "this is node %s, but the follower expected node %s".formatted(nodeId, hello.getLeaderId());
     }
 
-    /// A node that dials again has lost its older stream, whether this end knows or not.
+    /// Registers a stream and closes the follower's previous one. A node that reconnects has lost
+    /// its previous stream, even if this end has not noticed.
     void onBegun(FollowerStream stream) {
         var older = streams.put(stream.nodeId(), stream);
         if (older != null) {

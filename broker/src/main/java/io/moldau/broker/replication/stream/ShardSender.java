@@ -5,12 +5,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One shard's part of a stream to a follower's node: the cursors that have something to say, in
-/// turn. Belongs to the shard, except where said.
+/// Builds the frames that one shard sends to a follower node, serving the queued cursors in
+/// round-robin order. Confined to the shard thread, except where noted.
 final class ShardSender {
     private static final int FRAME_BYTES_MAX = 1024 * 1024;
 
-    /// How long news without records wait for some to go with.
+    /// The time that an update without records waits to be sent together with records.
     private static final long SOON_MS = 5;
 
     private final Shard shard;
@@ -29,7 +29,7 @@ final class ShardSender {
         return shard;
     }
 
-    /// What comes within one round of the shard goes in one frame.
+    /// Queues a cursor. Cursors that are queued within one round of shard tasks share a frame.
     void enqueue(Cursor cursor) {
         ready.add(cursor);
         if (!scheduled && !blocked) {
@@ -51,7 +51,7 @@ final class ShardSender {
         due.forEach(Cursor::onSoon);
     }
 
-    /// There may be room again. Any thread.
+    /// Resumes sending, because credit may be available again. May be called from any thread.
     void unblock() {
         if (blocked) {
             shard.offer(this::send);
@@ -80,7 +80,8 @@ final class ShardSender {
         }
     }
 
-    /// Looked at again after the flag is raised: one of the two sides sees the other.
+    /// Checks the credit again after setting the flag, so that either this thread sees new credit
+    /// or the thread that adds it sees the flag.
     private boolean hasRoom() {
         if (stream.credit() > 0) {
             return true;

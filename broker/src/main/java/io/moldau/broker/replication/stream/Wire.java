@@ -8,7 +8,8 @@ import io.moldau.proto.replication.ReplicationGrpc;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// The contract's one method, with frames of records that are not copied into messages.
+/// The descriptor of the replication service's only gRPC method. Its marshaller avoids copying
+/// records into protobuf messages.
 final class Wire {
     static final MethodDescriptor<FollowerFrame, RecordsFrame> FOLLOW =
             ReplicationGrpc.getFollowMethod().toBuilder(
@@ -25,7 +26,7 @@ final class Wire {
             return switch (frame) {
                 case OutgoingFrame outgoing -> outgoing.toStream();
                 case IncomingFrame _ ->
-                        throw new IllegalArgumentException("a received frame is not sent on");
+                        throw new IllegalArgumentException("an incoming frame cannot be sent");
             };
         }
 

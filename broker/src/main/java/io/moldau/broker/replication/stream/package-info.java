@@ -1,12 +1,12 @@
 /// The streams between nodes that carry records from leaders to followers.
 ///
-/// What lives here: the frames and how they are laid out on the wire, the follower's link to a
-/// leader's node, the leader's sender to a follower's node, credit and throttling. What it may
-/// touch: gRPC through `peer`, the contract, shards; of partitions only the two interfaces that
-/// they are seen through here. Who calls it: `broker.replica`, on the partition's shard.
+/// The package contains the frames and their wire format, the follower's connection to a leader's
+/// node, the leader's sender to a follower's node, and flow control. It uses gRPC through `peer`,
+/// the protobuf schema and shards, and sees partitions only through [LedPartition] and
+/// [FollowedPartition]. `broker.replica` calls it on the partition's shard thread.
 ///
-/// A frame's records are neither parsed nor re-encoded: the sender reads a stretch of a file into
-/// the frame, the receiver hands slices of what the socket read to the log.
+/// Records are neither parsed nor re-encoded. The sender reads a file range into the frame, and the
+/// receiver passes slices of the socket's buffers to the log.
 @NullMarked
 package io.moldau.broker.replication.stream;
 

@@ -132,8 +132,8 @@ class FramesTest {
         return UTF_8.decode(bytes).toString();
     }
 
-    /// What gRPC gives: memory in pieces, which can be taken over.
-    @SuppressWarnings("InputStreamSlowMultibyteRead") // Nobody waits for a test.
+    /// Simulates gRPC's input stream: a sequence of buffers that can be detached.
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // Speed is irrelevant in a test.
     private static final class Pieces extends InputStream implements HasByteBuffer, Detachable {
         private final ByteBuffer all;
         private final int pieceBytes;
@@ -146,7 +146,8 @@ class FramesTest {
             this.pieceBytes = pieceBytes;
         }
 
-        /// A change here is a change there.
+        /// Returns true if `part` shares memory with this stream, by writing to one and reading the
+        /// other.
         boolean contains(ByteBuffer part) {
             int at = all.limit() - part.remaining();
             all.put(at, (byte) '!');

@@ -39,7 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Both ends of the stream over a real connection, with partitions that only read and note.
+/// Tests both ends of the stream over a real connection, with stub partitions that only read and
+/// record events.
 class StreamsTest {
     private static final int LEADER = 1;
     private static final int FOLLOWER = 2;
@@ -161,7 +162,7 @@ class StreamsTest {
         assertThat(followed.missed.get()).isEqualTo(1);
     }
 
-    /// Who doubts what came, closes its handle at once.
+    /// A follower that reports invalid records closes its handle immediately afterwards.
     @Test
     void tellsTheLeaderOfADoubtBeforeTheHandleIsClosed() {
         // given
@@ -199,7 +200,7 @@ class StreamsTest {
         eventually(() -> assertThat(led.lost.get()).isEqualTo(1));
     }
 
-    /// What a counter comes to rest at.
+    /// Waits until the counter stops changing and returns its value.
     private static long settled(AtomicInteger counter) {
         var last = new AtomicInteger(-1);
         await().atMost(Duration.ofSeconds(20))
