@@ -24,7 +24,7 @@ final class AclSteps {
 
     private final Draw draw;
 
-    /// The ACLs drawn so far; filters are derived from them.
+    /// The ACLs generated so far; filters are derived from them.
     private final List<Acl> drawn = new ArrayList<>();
 
     private record Acl(
@@ -106,7 +106,7 @@ final class AclSteps {
                                     ANY,
                                     AclOperation.ANY,
                                     AclPermissionType.ALLOW));
-            // Kafka fails the whole request for the other two.
+            // Kafka fails the whole request for the two invalid topic ACLs, so they are sent alone.
             return request(
                     invalid.type() == ResourceType.CLUSTER
                             ? List.of(acl(), invalid)
@@ -202,7 +202,7 @@ final class AclSteps {
                         : AclPermissionType.ALLOW);
     }
 
-    /// A filter that matches an ACL drawn earlier, and possibly others.
+    /// Returns a filter that matches an ACL generated earlier, and possibly others.
     private Function<Memory, DeleteAclsFilter> filter() {
         var acl = draw.any(drawn);
         boolean byPrincipal = !acl.user().equals(ANY);

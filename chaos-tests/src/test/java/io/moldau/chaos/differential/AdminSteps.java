@@ -27,7 +27,7 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Requests of operators and their tools: settings, replicas, nodes.
+/// Generates admin requests about settings, replicas and nodes.
 final class AdminSteps {
     private static final int TIMEOUT_MS = 10_000;
     private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
@@ -118,8 +118,9 @@ final class AdminSteps {
         var topic = draw.topic();
         var setting = setting();
         byte operation = (byte) (draw.chance(0.6) ? 0 : draw.below(5));
-        // Kafka takes off a list only what is written without blanks, there and here. The topics
-        // would otherwise have different policies, and all that follows would differ.
+        // Kafka's SUBTRACT removes a list element only if neither the stored value nor the request
+        // has whitespace around it. Avoid that case: the topics would have different cleanup
+        // policies, and all later responses would differ.
         var value = operation == 0 ? setting.getValue() : setting.getValue().replace(" ", "");
         boolean validateOnly = draw.chance(0.2) || (operation == SUBTRACT && hasDrawnPaddedList);
         return draw.step(
@@ -299,7 +300,7 @@ final class AdminSteps {
                                                                 .setPartitionIndexes(partitions))));
     }
 
-    /// Of nodes that are not there: the cluster stays as it is.
+    /// Names only nodes that do not exist, so the cluster does not change.
     Step unregisterBroker() {
         int node = draw.any(99, -1);
         return draw.exactStep(

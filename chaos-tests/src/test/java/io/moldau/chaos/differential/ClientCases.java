@@ -75,8 +75,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/// What producers and consumers ask, about something that is open to the client and something that
-/// is shut. None does harm where it is allowed.
+/// The permission cases for producer and consumer requests. They name a resource that the client
+/// may access (`open`) and one that it may not (`shut`). An authorized request changes nothing that
+/// later cases depend on.
 final class ClientCases {
     private ClientCases() {}
 
@@ -327,7 +328,8 @@ final class ClientCases {
                                 : null);
     }
 
-    /// Of two groups: all of the one, and of the other what is named.
+    /// Fetches all offsets of the group `open`, and the offsets of the named topics for the group
+    /// `shut`.
     private static OffsetFetchRequestData fetchOffsets(@Nullable Function<String, Uuid> ids) {
         return new OffsetFetchRequestData()
                 .setGroups(

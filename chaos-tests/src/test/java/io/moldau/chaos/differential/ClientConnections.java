@@ -14,7 +14,7 @@ final class ClientConnections implements AutoCloseable {
     private final Memory memory;
     private final Map<Key, Connection> open = new HashMap<>();
 
-    /// @param node its index
+    /// @param node the index of the node
     record Key(String client, String user, int node) {}
 
     ClientConnections(Cluster cluster, Memory memory) {

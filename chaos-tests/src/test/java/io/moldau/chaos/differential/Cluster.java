@@ -36,7 +36,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
-/// A running cluster whose answers are compared. Not for several threads at once.
+/// The admin connections to a running cluster whose responses are compared. Not thread-safe.
 final class Cluster implements AutoCloseable {
     /// The number of partitions of `__consumer_offsets` and of `__transaction_state`.
     static final int COORDINATORS = 4;
@@ -45,8 +45,8 @@ final class Cluster implements AutoCloseable {
     private static final short FIRST_FROM_FOLLOWERS = 11;
     private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
 
-    /// A topic whose one setting counts what was waited for. It belongs to a sequence that never
-    /// comes.
+    /// A topic whose `retention.ms` is incremented to detect that metadata has propagated. Its name
+    /// has the prefix of sequence 0, which is never run, so comparisons ignore it.
     private final String counter = "s0-settled-" + COUNTERS.incrementAndGet();
 
     private static final AtomicInteger COUNTERS = new AtomicInteger();
@@ -59,7 +59,7 @@ final class Cluster implements AutoCloseable {
     private final List<Connection> connections;
     private long count = System.currentTimeMillis();
 
-    /// @param name for people
+    /// @param name the name of the cluster in error messages
     Cluster(String name, Listeners listeners) {
         this.name = name;
         this.ports = listeners.plaintext();
@@ -84,8 +84,8 @@ final class Cluster implements AutoCloseable {
         awaitTransactions();
     }
 
-    /// An internal topic whose leaders are coordinators, assigned to the same nodes in every
-    /// cluster. Creating it again has no effect.
+    /// Returns an internal topic whose leaders are coordinators, assigned to the same nodes in
+    /// every cluster. Creating it again has no effect.
     private CreateTopicsRequestData.CreatableTopic coordinators(String internalTopic) {
         var topic =
                 new CreateTopicsRequestData.CreatableTopic()
@@ -102,7 +102,7 @@ final class Cluster implements AutoCloseable {
         return topic;
     }
 
-    /// They serve some time after their topic is there.
+    /// Waits for the group coordinators, which load some time after their topic is created.
     private void awaitCoordinators() {
         long began = System.nanoTime();
         for (var connection : connections) {
@@ -117,7 +117,7 @@ final class Cluster implements AutoCloseable {
                                             (short) 2))
                             .errorCode()
                     != 0) {
-                pause(began, "has no coordinators");
+                pause(began, "timed out loading the group coordinators");
             }
         }
     }
@@ -139,7 +139,7 @@ final class Cluster implements AutoCloseable {
                                         (short) 4))
                         .errorCode()
                 != 0) {
-            pause(began, "does not serve transactions");
+            pause(began, "timed out enabling transactions");
         }
     }
 
@@ -162,7 +162,7 @@ final class Cluster implements AutoCloseable {
         return saslPorts;
     }
 
-    /// What it says that it serves, as far as Kafka's classes know it too.
+    /// Returns the advertised version ranges of the APIs that kafka-clients also knows.
     Map<ApiKeys, Versions> versions() {
         var answer =
                 (ApiVersionsResponseData)
@@ -173,8 +173,8 @@ final class Cluster implements AutoCloseable {
         for (var api : answer.apiKeys()) {
             if (ApiKeys.hasId(api.apiKey())) {
                 var key = ApiKeys.forId(api.apiKey());
-                // Produce is advertised from 0 on for the sake of old clients, and served from 3
-                // on.
+                // Produce is advertised from v0 for compatibility with old clients, but supported
+                // only from v3.
                 short from = (short) Math.max(api.minVersion(), key.oldestVersion());
                 versions.put(key, new Versions(from, api.maxVersion()));
             }
@@ -182,17 +182,17 @@ final class Cluster implements AutoCloseable {
         return versions;
     }
 
-    /// Waits until every node has carried out what was changed in the metadata before: Kafka
-    /// answers earlier.
+    /// Waits until every node has applied all earlier metadata changes. Kafka responds before that.
     ///
-    /// A node takes changes one batch after the other. So when it shows a change that was asked for
-    /// after another one had been seen, it is done with whatever came before the first.
+    /// A node applies metadata one batch at a time. If it shows a change that was requested after a
+    /// previous change became visible, it has finished applying everything before that previous
+    /// change.
     void settle() {
         showsNextCount();
         showsNextCount();
     }
 
-    /// Waits until no replicas move any more.
+    /// Waits until no partition reassignment is in progress.
     void awaitMoves() {
         long began = System.nanoTime();
         var all = new ListPartitionReassignmentsRequestData().setTimeoutMs(10_000).setTopics(null);
@@ -200,7 +200,7 @@ final class Cluster implements AutoCloseable {
                         ask(ApiKeys.LIST_PARTITION_REASSIGNMENTS, all, (short) 0))
                 .topics()
                 .isEmpty()) {
-            pause(began, "does not end moving replicas");
+            pause(began, "timed out completing partition reassignments");
         }
     }
 
@@ -226,7 +226,7 @@ final class Cluster implements AutoCloseable {
         long began = System.nanoTime();
         for (var connection : connections) {
             while (!shown(connection).equals(value)) {
-                pause(began, "does not settle");
+                pause(began, "timed out propagating metadata");
             }
         }
     }
@@ -249,7 +249,7 @@ final class Cluster implements AutoCloseable {
                 .orElse("");
     }
 
-    /// An answer of the first node where it is sure to come.
+    /// Sends a request to the first node, as a super user, and waits for the response.
     ApiMessage ask(ApiKeys key, ApiMessage request, short version) {
         return connections.getFirst().ask(key, request, version);
     }
@@ -269,7 +269,7 @@ final class Cluster implements AutoCloseable {
         return ask(coordinator(type, keyOnWire), key, request, version);
     }
 
-    /// The index of the node that coordinates a group or a transactional id.
+    /// Returns the index of the node that coordinates a group or a transactional id.
     int coordinator(CoordinatorType type, String keyOnWire) {
         if (ports.size() == 1) {
             return 0;
@@ -310,7 +310,7 @@ final class Cluster implements AutoCloseable {
                         (short) 3);
     }
 
-    /// Each node deletes those that it coordinates.
+    /// Sends the request to every node; each deletes the groups that it coordinates.
     void deleteGroups(List<String> onWire) {
         var request = new DeleteGroupsRequestData().setGroupsNames(onWire);
         connections.forEach(node -> node.ask(ApiKeys.DELETE_GROUPS, request, (short) 1));
@@ -321,7 +321,7 @@ final class Cluster implements AutoCloseable {
         long began = System.nanoTime();
         for (var node : connections) {
             while (isBehind(node, topicOnWire, partition, end)) {
-                pause(began, "does not replicate " + topicOnWire + "-" + partition);
+                pause(began, "timed out replicating " + topicOnWire + "-" + partition);
             }
         }
     }

@@ -7,23 +7,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// Carries out a sequence on two clusters at once and compares their answers.
+/// Runs a sequence on two clusters concurrently and compares their responses.
 final class Comparison implements AutoCloseable {
     private final Cluster reference;
     private final Cluster tested;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    /// @param reference the one that is right
+    /// @param reference the cluster whose responses are the expected ones
     Comparison(Cluster reference, Cluster tested) {
         this.reference = reference;
         this.tested = tested;
     }
 
-    /// The first step of which the answers differ without a known reason.
+    /// The first step whose responses differ without a known reason.
     ///
-    /// @param before what the reference was asked until then
+    /// @param before the exchanges with the reference cluster, up to and including that step
     record Finding(List<Exchange> before, List<Difference> differences) {
-        /// Of the step that differs.
+        /// Returns the index of the step that differs.
         int index() {
             return before.size() - 1;
         }
@@ -32,7 +32,7 @@ final class Comparison implements AutoCloseable {
             return differences.stream().anyMatch(each -> each.kind().equals(kind));
         }
 
-        /// For people: the steps, the differences, and how to see them again.
+        /// Formats the steps, the differences and the command that replays them.
         String told(String kind, long seed, int nodeCount) {
             var text = new StringBuilder("%s (%s node(s))\n".formatted(kind, nodeCount));
             before.forEach(each -> text.append("    ").append(each.asked()).append('\n'));
@@ -54,7 +54,8 @@ final class Comparison implements AutoCloseable {
 
     /// Runs each step on both clusters, until one differs or the clusters' states diverge.
     ///
-    /// @param number of which names are made; used once in the life of the clusters
+    /// @param number the prefix of the sequence's resource names; must not be reused on the same
+    ///     clusters
     Result run(List<Step> steps, long number, Times times) {
         try (var kafka = new Session(reference, number, times);
                 var moldau = new Session(tested, number, times)) {
@@ -90,7 +91,7 @@ final class Comparison implements AutoCloseable {
         if (!unexplained.isEmpty()) {
             return Optional.of(
                     new Result(
-                            count, "a difference", Optional.of(new Finding(before, unexplained))));
+                            count, "unexplained difference", Optional.of(new Finding(before, unexplained))));
         }
         return differences.stream()
                 .filter(IntendedDifferences::isParting)

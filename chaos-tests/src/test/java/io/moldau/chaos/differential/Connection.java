@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/// A client's connection to one node, on which any bytes can follow a header.
+/// A client connection to one node that can send arbitrary bytes as a request body.
 final class Connection implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MS = 20_000;
     private static final int ANSWER_TIMEOUT_MS = 300_000;
@@ -34,7 +34,7 @@ final class Connection implements AutoCloseable {
         this(port, clientId, InetAddress.getLoopbackAddress());
     }
 
-    /// @param from the address of this machine that the node sees
+    /// @param from the local address to bind, which the node sees as the client's address
     Connection(int port, String clientId, InetAddress from) {
         this.clientId = clientId;
         try {
@@ -49,9 +49,9 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /// Sends a request and does not wait.
+    /// Sends a request without waiting for the response.
     ///
-    /// @return by which its answer is known
+    /// @return the correlation id
     int send(ApiKeys key, short version, ByteBuffer body) {
         var header =
                 new RequestHeaderData()
@@ -68,17 +68,17 @@ final class Connection implements AutoCloseable {
         try {
             socket.getOutputStream().write(frame.array());
         } catch (SocketException closed) {
-            return correlationId; // The answer will say so.
+            return correlationId; // The next read reports the closed connection.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return correlationId;
     }
 
-    /// An answer, with its header; empty when the node closed the connection instead. Earlier ones
-    /// that nobody took are passed over.
+    /// Returns the response with this correlation id, including its header, or empty if the node
+    /// closed the connection. Earlier unread responses are discarded.
     ///
-    /// @throws SocketTimeoutException nothing came in time
+    /// @throws SocketTimeoutException if no response arrives in time
     Optional<ByteBuffer> receive(int id, int timeoutMs) throws SocketTimeoutException {
         try {
             socket.setSoTimeout(timeoutMs);
@@ -98,17 +98,17 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /// Asks where an answer is sure to come, and waits for it.
+    /// Sends a request that must get a response, and waits for it.
     ApiMessage ask(ApiKeys key, ApiMessage request, short version) {
         return answer(send(key, request, version), key, version);
     }
 
-    /// Sends a request and does not wait.
+    /// Sends a request without waiting for the response.
     int send(ApiKeys key, ApiMessage request, short version) {
         return send(key, version, MessageUtil.toByteBufferAccessor(request, version).buffer());
     }
 
-    /// The answer to a request of which it is sure to come.
+    /// Waits for a response. Throws if the connection is closed or the wait times out.
     ApiMessage answer(int id, ApiKeys key, short version) {
         try {
             var answer =
@@ -119,11 +119,12 @@ final class Connection implements AutoCloseable {
             return AbstractResponse.parseResponse(key, new ByteBufferAccessor(answer), version)
                     .data();
         } catch (SocketTimeoutException e) {
-            throw new UncheckedIOException(key.name + " is not answered", e);
+            throw new UncheckedIOException(key.name + ": timed out waiting for the response", e);
         }
     }
 
-    /// Whether a response begins to arrive, or the node closes the connection, within some time.
+    /// Returns true if a response starts to arrive, or the node closes the connection, within
+    /// `withinMs`.
     boolean hasAnswer(long withinMs) {
         try {
             if (withinMs == 0) {

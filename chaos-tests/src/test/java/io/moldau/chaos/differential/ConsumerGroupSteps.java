@@ -20,10 +20,10 @@ final class ConsumerGroupSteps {
     private final Draw draw;
     private final GroupSteps groups;
 
-    /// The number of member ids drawn so far.
+    /// The number of member ids generated so far.
     private int memberIds;
 
-    /// What a heartbeat reports as the member's partitions.
+    /// The owned partitions that a heartbeat reports.
     private enum Owned {
         ASSIGNED,
         UNCHANGED,
@@ -105,7 +105,7 @@ final class ConsumerGroupSteps {
                 .setTopicPartitions(List.of());
     }
 
-    /// A client that is not a member joins instead.
+    /// Sends a heartbeat, or joins if the client is not a member.
     Step heartbeat() {
         var group = group();
         var client = client();

@@ -15,7 +15,7 @@ final class ConsumerMembers {
     private final Map<String, Map<String, Member>> groups = new HashMap<>();
 
     /// @param previousEpoch the epoch that the member reported when it received its current one
-    /// @param supersededEpoch the epoch that it really had then
+    /// @param supersededEpoch the epoch that the member actually had at that time
     /// @param instanceId null for a dynamic member
     /// @param assigned the last assignment that the member received
     /// @param owned the partitions that the member reported last

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Delegation tokens are given, renewed, shown, ended and let in as by Apache Kafka.
+/// Checks that creating, renewing, describing and expiring delegation tokens, and authenticating
+/// with them, give the same results as on Apache Kafka.
 @ExtendWith(LatinDigits.class)
 class DelegationTokensIT {
     private static final String SCRAM =
@@ -45,7 +46,7 @@ class DelegationTokensIT {
     void everybodyIsAnsweredAsByKafka(@TempDir Path folder) {
         Assumptions.assumeTrue(
                 Files.isDirectory(Acceptance.client(KafkaNodes.JARS)),
-                "Maven could not fetch Apache Kafka, so there is nothing to compare with");
+                "Maven could not download Apache Kafka, which the comparison requires");
         var home = Acceptance.emptied(Acceptance.work().resolve("tokens-kafka"));
         int asking = Acceptance.freePort();
         try (var kafka = KafkaNodes.launch(home, 1, lines(), List.of(asking));

@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// One field in which two answers to the same request differ.
+/// One field in which two responses to the same request differ.
 ///
-/// @param field `topics[a].partitions[0].error_code`; an element that only one answer has is one
-///   difference
-/// @param expected what Apache Kafka said
-/// @param actual what Moldau said
+/// @param field a path such as `topics[a].partitions[0].error_code`; an array element that only one
+///     response has counts as one difference
+/// @param expected Apache Kafka's value
+/// @param actual Moldau's value
 /// @param asked the request's fields
 /// @param expectedResponse all fields of Kafka's response
 record Difference(
@@ -64,7 +64,7 @@ record Difference(
         return differences;
     }
 
-    /// The difference between the target assignments after a request, if there is one.
+    /// Returns the difference between the target assignments after a request, if there is one.
     static Optional<Difference> ofTargets(Exchange expected, Exchange actual) {
         return expected.targets().equals(actual.targets())
                 ? Optional.empty()
@@ -88,7 +88,7 @@ record Difference(
                 asked.answer());
     }
 
-    /// What surrounds the errors with which Kafka says no more than that it failed.
+    /// Returns the path prefixes of the structs in which Kafka returned `UNKNOWN_SERVER_ERROR`.
     private static List<String> failures(Map<String, String> answer) {
         return answer.entrySet().stream()
                 .filter(field -> field.getValue().equals(Errors.UNKNOWN_SERVER_ERROR.name()))
@@ -96,14 +96,14 @@ record Difference(
                 .toList();
     }
 
-    /// Whether a field only fills an answer up that says of itself that it is none.
+    /// Returns true if the field is only a placeholder in a struct that has `UNKNOWN_SERVER_ERROR`.
     private static boolean isBeside(List<String> failures, String field) {
         return failures.stream()
                 .anyMatch(
                         around -> field.startsWith(around) && !field.equals(around + "error_code"));
     }
 
-    /// An element that only one answer has, with its own fields.
+    /// Formats an element that only one response has, with its direct fields.
     private static String element(String path, Map<String, String> answer) {
         return answer.entrySet().stream()
                 .filter(field -> field.getKey().startsWith(path + "."))
@@ -112,15 +112,16 @@ record Difference(
                 .collect(Collectors.joining(", ", SOMETHING + " ", ""));
     }
 
-    /// Whether the other answer has elements in a list that is empty here: each is told by itself.
+    /// Returns true if an array is empty here and has elements in the other response. Each of those
+    /// elements is reported separately.
     private static boolean isEmptyBesideElements(
             String field, String value, Map<String, String> other) {
         return "[]".equals(value)
                 && other.keySet().stream().anyMatch(each -> each.startsWith(field + "["));
     }
 
-    /// The outermost element around a field of which the other answer has nothing; the field itself
-    /// where there is none.
+    /// Returns the outermost element that encloses the field and is missing from the other
+    /// response, or the field itself if there is none.
     private static String missingElement(String field, Map<String, String> other) {
         for (int end = field.indexOf("]."); end >= 0; end = field.indexOf("].", end + 1)) {
             var element = field.substring(0, end + 1);
@@ -131,7 +132,7 @@ record Difference(
         return field;
     }
 
-    /// The same for all differences that have one reason, most likely.
+    /// Returns a key that groups differences that probably have the same cause.
     String kind() {
         return "%s %s: %s, not %s"
                 .formatted(

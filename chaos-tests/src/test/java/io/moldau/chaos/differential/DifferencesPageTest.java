@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
 class DifferencesPageTest {
-    /// With `-Dmoldau.docs.write=true` the page is written anew.
+    /// With `-Dmoldau.docs.write=true` the page is regenerated.
     @Test
     void thePageForPeopleSaysWhatTheComparisonAllows() throws IOException {
         // given

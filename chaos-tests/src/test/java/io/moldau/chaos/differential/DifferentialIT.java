@@ -11,11 +11,14 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What clients and admins do, drawn at random, is asked of Apache Kafka and of Moldau, and the
-/// answers are the same, field by field, but for what [IntendedDifferences] has a reason for.
+/// Sends random client and admin requests to Apache Kafka and to Moldau. The responses must be
+/// equal field by field, except as listed in [IntendedDifferences].
 ///
-/// System properties: `moldau.differential.operations` (2500); `moldau.differential.seed` (1), the
-/// first sequence's; `moldau.differential.nodes` (1), sizes of clusters.
+/// System properties:
+///
+/// - `moldau.differential.operations` (2500): the number of responses to compare
+/// - `moldau.differential.seed` (1): the seed of the first sequence
+/// - `moldau.differential.nodes` (1): the cluster sizes, separated by commas
 class DifferentialIT {
     private static final int OPERATIONS =
             Integer.getInteger("moldau.differential.operations", 2500);
@@ -65,7 +68,7 @@ class DifferentialIT {
     private static void compare(int nodeCount, int operations) {
         Assumptions.assumeTrue(
                 Files.isDirectory(Acceptance.client(KafkaNodes.JARS)),
-                "Maven could not fetch Apache Kafka, so there is nothing to compare with");
+                "Maven could not download Apache Kafka, which the comparison requires");
         var name = "differential-" + nodeCount;
         var home = Acceptance.emptied(Acceptance.work().resolve(name + "-kafka"));
         var saslPorts = Listeners.free(nodeCount).sasl();

@@ -14,26 +14,27 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Sequences from one seed on, several at a time, and what came of them.
+/// Runs sequences with consecutive seeds, several at a time, and reports the results.
 final class DifferentialRun {
-    /// Most of a sequence is waiting for a disk.
+    /// A sequence spends most of its time waiting for the disk.
     private static final int WORKERS = 3;
 
     private static final int FINDINGS_MAX = 30;
     private static final int PROGRESS_OPERATIONS = 20 * Sequence.LENGTH;
 
-    /// How often a difference has to come again, so that it is not one of chance.
+    /// The number of replays in which a difference must recur to count as reproducible.
     private static final int TRIES = 3;
 
-    /// Records are as old as this: no clock makes them the future's, and no retention takes them.
+    /// The age of the record timestamps: old enough never to be in the future, and recent enough
+    /// not to be deleted by retention.
     private static final long AGE_MS = TimeUnit.DAYS.toMillis(1);
 
     private final Listeners kafka;
     private final Listeners moldau;
     private final AtomicLong nextSeed = new AtomicLong();
 
-    /// Names of things are made of it: each sequence that is run has its own, also on clusters that
-    /// had others before.
+    /// The source of resource name prefixes. It starts at the current time, so that each sequence
+    /// has its own prefix even on clusters that an earlier run has used.
     private final AtomicLong nextNumber = new AtomicLong(System.currentTimeMillis());
 
     /// The number of compared responses.
@@ -52,10 +53,10 @@ final class DifferentialRun {
         this.moldau = moldau;
     }
 
-    /// @param notServed what Kafka advertises and Moldau does not
+    /// @param notServed the APIs that Kafka advertises and Moldau does not
     /// @param endedEarly the number of sequences that were not compared to their end, by reason
-    /// @param fleeting how often each kind was seen that did not come again
-    /// @param findings each with the few steps that show it; empty when all was as it should be
+    /// @param fleeting the number of differences that did not reproduce, by kind
+    /// @param findings the reproducible differences, each with its shrunk sequence
     record Report(
             int nodeCount,
             long operations,
@@ -66,7 +67,7 @@ final class DifferentialRun {
             List<String> findings) {
         @Override
         public String toString() {
-            return "compared with Apache Kafka on %s node(s): %s operations in %s s, %s found\n  not served: %s\n  sequences ended early: %s\n  seen once, and not again in the same sequence: %s"
+            return "compared with Apache Kafka on %s node(s): %s operations in %s s, %s differences\n  unsupported APIs: %s\n  sequences ended early: %s\n  differences that did not reproduce: %s"
                     .formatted(
                             nodeCount,
                             operations,
@@ -125,7 +126,7 @@ final class DifferentialRun {
                     endedEarly.merge(result.end(), 1, Integer::sum);
                 }
                 if (done % PROGRESS_OPERATIONS < result.compared()) {
-                    System.out.println(done + " operations, " + findings.count() + " found");
+                    System.out.println(done + " operations, " + findings.count() + " differences");
                 }
                 result.finding().ifPresent(found -> keep(comparison, seed, steps, found));
             }

@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// What the steps of a sequence are drawn from: chance, and the versions that both clusters serve.
+/// Generates the random choices of a sequence, and steps in API versions that both clusters
+/// support.
 final class Draw {
-    /// The topics that a sequence begins with, and how many partitions each has.
+    /// The topics that every sequence creates first, with their partition counts.
     static final Map<String, Integer> TOPICS = Map.of("a", 1, "b", 3);
 
     private final Luck luck;
@@ -26,7 +27,7 @@ final class Draw {
         return nodeCount;
     }
 
-    /// Both ends included.
+    /// An inclusive range of API versions.
     record Versions(short from, short to) {
         Versions commonWith(Versions other) {
             return new Versions((short) Math.max(from, other.from), (short) Math.min(to, other.to));
@@ -37,13 +38,14 @@ final class Draw {
         return versions.containsKey(key);
     }
 
-    /// A step in any version that both clusters serve; now and then one of its fields is wrong.
+    /// Returns a step in a random common version. One in ten has a mutated field.
     Step step(String client, ApiKeys key, Step.Request request) {
         long mutation = luck.chance(0.1) ? luck.next() | 1 : 0;
         return exactStep(client, key, request).withMutation(mutation);
     }
 
-    /// A step that must not ask for anything else, lest the cluster suffer.
+    /// Returns a step that is never mutated, for requests whose mutation could affect other
+    /// sequences or the whole cluster.
     Step exactStep(String client, ApiKeys key, Step.Request request) {
         var range = versions.get(key);
         short version = (short) luck.between(range.from(), range.to());
@@ -60,7 +62,7 @@ final class Draw {
                 request);
     }
 
-    /// The step in a version of this range, both ends included, that both clusters serve.
+    /// Returns the step in a random version of this inclusive range that both clusters support.
     Step inVersions(int from, int to, Step step) {
         var range = versions.get(step.key());
         return step.withVersion(
@@ -74,11 +76,11 @@ final class Draw {
 
     Step groupStep(String client, String group, ApiKeys key, Step.Request request) {
         var step = step(client, key, request).about(new Step.About.Group(group));
-        // Another group's name may be another node's business, on one cluster and not on the other.
+        // A mutated group id could have a different coordinator on each cluster.
         return nodeCount > 1 ? step.withMutation(0) : step;
     }
 
-    /// Of several partitions the first one says who is responsible.
+    /// Returns a step that is routed by the leader of the first partition.
     Step partitionStep(
             String client,
             String topic,
@@ -89,7 +91,7 @@ final class Draw {
                 .about(new Step.About.Partition(topic, partitions.getFirst()));
     }
 
-    /// As the replicas of a partition are placed where there are several nodes: on two, in turns.
+    /// Returns the replicas of a partition: up to two nodes, assigned round-robin.
     List<Integer> replicas(int partition) {
         return IntStream.range(0, Math.min(2, nodeCount))
                 .map(i -> Math.floorMod(partition + i, nodeCount) + 1)
@@ -114,12 +116,12 @@ final class Draw {
         return luck.chance(probability);
     }
 
-    /// Mostly one that is there.
+    /// Usually returns one that exists.
     String topic() {
         return chance(0.9) ? any("a", "b", "b") : any("c", "d", "none");
     }
 
-    /// Mostly one that is there.
+    /// Usually returns one that exists.
     int partition(String topic) {
         int count = TOPICS.getOrDefault(topic, 1);
         return chance(0.95) ? below(count) : any(-1, count, 1_000_000);

@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 
 /// A request to one cluster and its response.
 ///
-/// @param answer the response's fields; or one field without a name, with the reason for the
-///   missing response
+/// @param answer the response's fields, or one unnamed field with the reason why there is no
+///     response
 /// @param targets the target assignment of the request's consumer group after the request
 /// @param divergence why this and later responses cannot be compared; empty if they can
 record Exchange(
@@ -17,12 +17,12 @@ record Exchange(
         TargetAssignment targets,
         Optional<String> divergence) {
     static final String CLOSED = "(the connection is closed)";
-    static final String SILENT = "(no answer)";
-    static final String NONE = "(no answer, as was asked for)";
+    static final String SILENT = "(no response)";
+    static final String NONE = "(no response, acks=0)";
 
     private static final int VALUE_CHARS_MAX = 200;
 
-    /// The request, for people.
+    /// Formats the request for a report.
     String asked() {
         return "%s%s%s: %s v%s  %s"
                 .formatted(

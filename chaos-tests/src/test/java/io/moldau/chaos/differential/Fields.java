@@ -19,12 +19,14 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 
-/// A request or an answer, field by field: `topics[a].partitions[0].error_code` is `NONE`.
+/// Flattens a request or response into paths and values, for example
+/// `topics[a].partitions[0].error_code` = `NONE`.
 ///
-/// Elements of an array are known by what they name, not by their place, since Kafka's order is
-/// often that of a hash map. Ids are replaced by what they stand for, and times by where they lie.
+/// Array elements are keyed by their identifying fields, not by their position, because Kafka often
+/// returns them in hash map order. Ids and timestamps are replaced by symbolic values that are
+/// equal on both clusters.
 final class Fields {
-    /// What tells one element of an array from another.
+    /// The fields that identify an array element.
     private static final Set<String> IDENTITY =
             Set.of(
                     "api_key",
@@ -73,7 +75,7 @@ final class Fields {
                     "partitions",
                     "subscribed_topic_names");
 
-    /// As much of an element's name is told.
+    /// Longer element keys are abbreviated.
     private static final int NAME_CHARS_MAX = 60;
 
     static final String THROTTLED = "(throttled)";
@@ -232,7 +234,7 @@ final class Fields {
                         batch.isControlBatch()
                                 ? ", control"
                                 : batch.isTransactional() ? ", transactional" : "",
-                        batch.isValid() ? "" : ", damaged",
+                        batch.isValid() ? "" : ", corrupt",
                         contents(batch));
     }
 

@@ -9,32 +9,32 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The differences that a run has found, one of each kind. Nothing is counted that was not told:
-/// each is told of when it is first seen, for whoever looks at it more closely may not come to an
-/// end. Any thread.
+/// The differences that a run has found, one of each kind. Each kind is printed when it is first
+/// seen, because replaying and shrinking it may fail or never finish. Thread-safe.
 final class Findings {
     private final Consumer<String> reader;
 
-    /// By kind: those that have come again.
+    /// The reports of the reproducible differences, by kind.
     private final Map<String, String> found = new TreeMap<>();
 
-    /// How often each kind was seen that did not come again from the same sequence: two answers
-    /// that depend on what is done first.
+    /// The number of differences of each kind that did not recur when their sequence was replayed,
+    /// which means that the responses depend on timing.
     private final Map<String, Integer> fleeting = new TreeMap<>();
 
     private final Set<String> seen = new HashSet<>();
     private final Set<String> lookedAt = new HashSet<>();
 
-    /// @param reader of what is told
+    /// @param reader receives the reports
     Findings(Consumer<String> reader) {
         this.reader = reader;
     }
 
-    /// Looks at a difference more closely, unless one of its kind is known.
+    /// Replays and shrinks a difference, unless one of its kind is already confirmed or being
+    /// replayed.
     ///
-    /// @param told the difference with all steps before it
-    /// @param comesAgain whether the same steps show it again
-    /// @param shortened the same with as few steps as show it
+    /// @param told the report of the difference with all steps before it
+    /// @param comesAgain replays the steps and returns whether the difference recurs
+    /// @param shortened shrinks the sequence and returns its report
     void add(String kind, String told, BooleanSupplier comesAgain, Supplier<String> shortened) {
         if (!begins(kind, told)) {
             return;

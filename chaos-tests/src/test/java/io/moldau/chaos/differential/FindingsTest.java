@@ -11,7 +11,7 @@ class FindingsTest {
     private final List<String> told = new ArrayList<>();
     private final Findings findings = new Findings(told::add);
 
-    /// It was counted while it was looked at, and nobody ever read of it.
+    /// Regression test: a difference was counted during its replay but never printed.
     @Test
     void aDifferenceThatDoesNotComeAgainIsToldAndNotCounted() {
         var counted = new ArrayList<Integer>();
@@ -32,7 +32,7 @@ class FindingsTest {
                                 "kind",
                                 "steps",
                                 () -> {
-                                    throw new IllegalStateException("the node is gone");
+                                    throw new IllegalStateException("the node is down");
                                 },
                                 () -> "few"));
 

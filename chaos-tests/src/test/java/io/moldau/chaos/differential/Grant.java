@@ -6,7 +6,7 @@ import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// A rule of access for the one client whose permissions are compared.
+/// An ACL for the client whose permissions are compared.
 record Grant(AclOperation operation, ResourceType type, String name, AclPermissionType permission) {
 
     static Grant topic(AclOperation operation, String name) {
@@ -29,7 +29,8 @@ record Grant(AclOperation operation, ResourceType type, String name, AclPermissi
         return new Grant(operation, type, name, AclPermissionType.DENY);
     }
 
-    /// @param host of the client: all clients have the same name
+    /// @param host the client's address, which identifies it because all clients have the same
+    ///     principal
     AclCreation toHost(String host) {
         return new AclCreation()
                 .setResourceType(type.code())

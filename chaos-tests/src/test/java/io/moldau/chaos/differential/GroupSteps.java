@@ -25,7 +25,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.Utils;
 
-/// Requests about groups of consumers and the offsets that they commit.
+/// Generates requests about classic groups and committed offsets.
 final class GroupSteps {
     private static final int SESSION_MS = 300_000;
 
@@ -43,7 +43,7 @@ final class GroupSteps {
         return draw.any("m", "m", "n", "o");
     }
 
-    /// Mostly the member's own.
+    /// Returns the value to add to the member's generation, usually 0.
     private int off() {
         return draw.chance(0.9) ? 0 : draw.any(-1, 1);
     }
@@ -195,7 +195,8 @@ final class GroupSteps {
                 group,
                 ApiKeys.LEAVE_GROUP,
                 (memory, version) -> {
-                    // Kafka has a group rebalance when somebody leaves who never got in.
+                    // Omit a pending member's id: Kafka starts a rebalance if a member leaves that
+                    // never completed its join.
                     var member = memory.member(group, client);
                     var id = member.generation() < 0 ? "" : member.id();
                     var request = new LeaveGroupRequestData().setGroupId(memory.onWire(group));
@@ -296,8 +297,8 @@ final class GroupSteps {
                 });
     }
 
-    /// More than the cluster keeps with an offset. In a group of its own: Kafka loses a group that
-    /// begins like this.
+    /// Commits more metadata than `offset.metadata.max.bytes` allows. It uses a separate group,
+    /// because Kafka loses a group whose first commit fails this way.
     Step commitTooMuch() {
         return draw.groupStep(
                 "m",

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Where Moldau's answers differ from Kafka's on purpose, and why. The same list is for people in
-/// `docs/differences.md`.
+/// The intended differences between Moldau's responses and Kafka's, each with its reason.
+/// `docs/differences.md` is generated from this list.
 ///
-/// A difference without an entry here is a fault.
+/// A difference that has no entry here is a bug.
 final class IntendedDifferences {
     private static final String HEAD =
             """
@@ -40,17 +40,21 @@ final class IntendedDifferences {
 
     private static final String EMPTY = "null|\\[\\]";
 
-    /// Of a group that has no members; older versions do not tell the state.
+    /// Matches a listed group that has no members. Older versions of the response omit the state.
     private static final String EMPTY_GROUP =
             "\\(there\\)((?!group_state=).)*|\\(there\\).*group_state=Empty.*";
 
-    /// @param reason a sentence for users
+    /// One documented difference, and the rules that match it.
+    ///
+    /// @param reason the text for `docs/differences.md`
     private record Group(String reason, List<Rule> rules) {
         Group rule(String api, String field, String expected, String actual) {
             return rule(api, "", field, expected, actual);
         }
 
-        /// @param asked is found in the text `vVERSION REQUEST => KAFKA'S RESPONSE`
+        /// Adds a rule. All arguments are regular expressions.
+        ///
+        /// @param asked must be found in the text `vVERSION REQUEST => KAFKA'S RESPONSE`
         Group rule(String api, String asked, String field, String expected, String actual) {
             rules.add(
                     new Rule(
@@ -63,12 +67,14 @@ final class IntendedDifferences {
             return this;
         }
 
-        /// For a difference that [Comparison] detects from the clusters' states, not from a field.
+        /// Documents a difference that [Comparison] detects from the clusters' states, not from a
+        /// field.
         Group endsSequence(String api) {
             return rule(api, "(?!)", "", "");
         }
 
-        /// What follows upon the last rule's difference differs too, and is not compared.
+        /// Marks the last rule's difference as one after which the clusters' states diverge. The
+        /// rest of the sequence is not compared.
         Group parting() {
             rules.add(rules.removeLast().asParting());
             return this;
@@ -110,8 +116,7 @@ final class IntendedDifferences {
                     because("Moldau returns an error message where Kafka returns none.")
                             .rule(ANY, ".*error_message", "null|", SENTENCE),
                     because(
-                                    "Where Kafka fails with UNKNOWN_SERVER_ERROR, Moldau does what was"
-                                            + " asked or names the mistake.")
+                                    "Where Kafka fails with UNKNOWN_SERVER_ERROR, Moldau either handles the request successfully or returns a specific error code.")
                             .rule(
                                     ANY,
                                     ERROR,
@@ -131,7 +136,7 @@ final class IntendedDifferences {
                                     "cluster_id|controller_id|brokers.*|topics\\[.*",
                                     ANY,
                                     ANY),
-                    because("Of several mistakes in one request another one may be told.")
+                    because("If a request is invalid for several reasons, Moldau and Kafka may return the error codes of different reasons.")
                             .rule(
                                     "OffsetCommit",
                                     ERROR,
@@ -231,22 +236,22 @@ final class IntendedDifferences {
                                     "INVALID_REPLICATION_FACTOR|TOPIC_ALREADY_EXISTS"
                                             + "|INVALID_TOPIC_EXCEPTION",
                                     "INVALID_(PARTITIONS|CONFIG|REPLICA_ASSIGNMENT)"),
-                    because("What a request names twice is answered twice.")
+                    because("If a request names a topic or partition twice, the response may have two entries for it where Kafka's has one, or the reverse.")
                             .rule(
                                     "AddPartitionsToTxn|CreatePartitions|CreateTopics|DeleteTopics|DeleteRecords|ElectLeaders|ListOffsets|Metadata|OffsetCommit|OffsetDelete|Produce|TxnOffsetCommit",
                                     ".*#2\\]",
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
                     because(
-                                    "Who asks the wrong node for offsets is told so for each partition too.")
+                                    "OffsetFetch sent to a node that is not the coordinator returns the error for each partition as well.")
                             .rule("OffsetFetch", "topics\\[.*", NOTHING, SOMETHING),
-                    because("A reader beyond the log's ends is told where it begins.")
+                    because("A fetch from an offset that is out of range returns the log start offset with the error. Kafka returns -1.")
                             .rule("Fetch", ".*log_start_offset", "-1", "\\d+"),
-                    because("A value that is not there is an empty one or none at all.")
+                    because("An absent `aborted_transactions`, `protocol_name` or `error_message` may be empty where Kafka returns null, or the reverse.")
                             .rule("Fetch", ".*aborted_transactions", EMPTY, EMPTY)
                             .rule("JoinGroup", "protocol_name", "null", "")
                             .rule("CreateAcls|DeleteAcls", ".*error_message", "null|", "null|"),
-                    because("A follower sends whoever reads beyond what it knows to the leader.")
+                    because("A follower redirects a fetch outside its own offset range to the leader, with OFFSET_NOT_AVAILABLE or NOT_LEADER_OR_FOLLOWER. Kafka returns OFFSET_OUT_OF_RANGE.")
                             .rule(
                                     "Fetch",
                                     ERROR,
@@ -255,7 +260,7 @@ final class IntendedDifferences {
                             .rule("Fetch", ".*(high_watermark|stable_offset)", "-1", NUMBER)
                             .rule("Fetch", ".*current_leader\\..*", NOTHING, NUMBER)
                             .rule("Fetch", "node_endpoints\\[.*", NOTHING, SOMETHING),
-                    because("The record with the latest time is one that was not deleted.")
+                    because("A lookup of the maximum timestamp (-3) ignores deleted records. Kafka may return an offset below the log start offset.")
                             .rule(
                                     "ListOffsets",
                                     "timestamp=-3",
@@ -263,8 +268,7 @@ final class IntendedDifferences {
                                     ANY,
                                     ANY),
                     because(
-                                    "A group of which nothing is left is gone at once; in Kafka it stays"
-                                            + " for some minutes.")
+                                    "A group that has neither members nor offsets is deleted immediately. Kafka keeps it for several minutes.")
                             .rule("DescribeGroups", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
                             .rule("DescribeGroups", ".*group_state", "Empty", "Dead")
                             .rule("DescribeGroups", ".*operations", NUMBER, "-2147483648")
@@ -276,7 +280,7 @@ final class IntendedDifferences {
                             .rule("ListGroups", "groups\\[.*", EMPTY_GROUP, NOTHING)
                             .rule("DeleteGroups|OffsetDelete", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
                             .rule("OffsetDelete", "topics\\[.*", SOMETHING, NOTHING),
-                    because("Any member may lead a group after its leader has left.")
+                    because("After the leader of a classic group has left, Moldau and Kafka may choose different members as the new leader.")
                             .rule("JoinGroup", "leader", MEMBER, MEMBER)
                             .parting()
                             .rule(
@@ -286,9 +290,9 @@ final class IntendedDifferences {
                                     NOTHING + "|" + SOMETHING)
                             .parting(),
                     because(
-                                    "A member is described with the client that joined last under its name; in Kafka the first.")
+                                    "A member of a classic group is described with the client id of its latest JoinGroup request. Kafka keeps the client id of the first.")
                             .rule("DescribeGroups", ".*members.*client_id", ".+", ".+"),
-                    because("While a group rebalances, its members have no partitions.")
+                    because("While a classic group rebalances, its members are described with empty assignments. Kafka may return their previous assignments.")
                             .rule("DescribeGroups", ".*member_assignment", "[0-9a-f]+", ""),
                     because(
                                     "Offsets and transactions are stored in the metadata quorum, so the internal topics are empty.")
@@ -298,7 +302,7 @@ final class IntendedDifferences {
                                     NUMBER,
                                     "0"),
                     because(
-                                    "Fields that have no meaning next to an error may hold other placeholder values.")
+                                    "In an error response, fields that have no meaning may hold different placeholder values than in Kafka.")
                             .rule(
                                     "CreateDelegationToken",
                                     FAILED,
@@ -372,14 +376,14 @@ final class IntendedDifferences {
                                     ERROR,
                                     "DUPLICATE_RESOURCE",
                                     "RESOURCE_NOT_FOUND|UNACCEPTABLE_CREDENTIAL|UNSUPPORTED_SASL_MECHANISM"),
-                    because("A zero topic id is authorized as the empty topic name.")
+                    because("A zero topic id is authorized as the empty topic name, so the error may be TOPIC_AUTHORIZATION_FAILED where Kafka returns UNKNOWN_TOPIC_ID.")
                             .rule(
                                     "Produce|OffsetCommit|TxnOffsetCommit",
                                     ".*\\[none\\].*error_code",
                                     "UNKNOWN_TOPIC_ID",
                                     "TOPIC_AUTHORIZATION_FAILED"),
                     because(
-                                    "Only an open transaction has a start time and matches a duration filter. Kafka keeps the last transaction's, or -1, which matches every filter.")
+                                    "Only an open transaction has a start time and matches a duration filter. Kafka keeps the start time of the last transaction, or -1, which matches every filter.")
                             .rule(
                                     "DescribeTransactions",
                                     "transaction_state=Complete",
@@ -404,7 +408,7 @@ final class IntendedDifferences {
                                     "INVALID_PRODUCER_EPOCH|PRODUCER_FENCED",
                                     "NONE"),
                     because(
-                                    "Before transaction version 2, each group must be added to the transaction. Kafka only checks the group's partition of `__consumer_offsets`.")
+                                    "Before transaction version 2, each group must be added to the transaction. Kafka only checks that the group's partition of `__consumer_offsets` was added.")
                             .rule(
                                     "TxnOffsetCommit",
                                     ERROR,
@@ -412,7 +416,7 @@ final class IntendedDifferences {
                                     "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
                             .parting(),
                     because(
-                                    "A `read_uncommitted` fetch returns the high watermark as the last stable offset, which saves loading the producer state.")
+                                    "A `read_uncommitted` fetch returns the high watermark as the last stable offset, which avoids loading the producer state.")
                             .rule(
                                     "Fetch",
                                     "isolation_level=0",
@@ -436,7 +440,7 @@ final class IntendedDifferences {
                                     "NONE")
                             .parting(),
                     because(
-                                    "A classic member of a consumer group is told to rejoin only if its partitions change, and its heartbeat computes a pending assignment. In Kafka it rejoins for every group epoch.")
+                                    "A classic member of a consumer group must rejoin only if its partitions change, and its heartbeat computes a pending target assignment. In Kafka it rejoins for every group epoch.")
                             .rule(
                                     "ConsumerGroupDescribe",
                                     "member_id=\\(id of [mno]\\)",
@@ -470,7 +474,7 @@ final class IntendedDifferences {
                                     "A member that subscribes to nothing has no target assignment. Kafka's uniform assignor may give it partitions.")
                             .endsSequence("ConsumerGroupHeartbeat"),
                     because(
-                                    "A heartbeat with the epoch that the member reported before its current one is accepted whatever partitions it reports, and the assignment is sent again, because the member has missed a response.")
+                                    "A heartbeat with the member's previous epoch means that the member missed a response. It is accepted regardless of the partitions that it reports, and the assignment is sent again. The previous epoch is the one that the member reported when it received its current one.")
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "\\(epoch\\)=previous",
@@ -492,14 +496,14 @@ final class IntendedDifferences {
                                     "null|" + NOTHING,
                                     ANY),
                     because(
-                                    "A heartbeat to a group that has become a classic group gets UNKNOWN_MEMBER_ID, so that the consumer joins again. GROUP_ID_NOT_FOUND is fatal for it.")
+                                    "A heartbeat to a group that has become a classic group gets UNKNOWN_MEMBER_ID, so that the consumer rejoins. Kafka returns GROUP_ID_NOT_FOUND, which is fatal for the consumer.")
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "member_epoch=(?!0)[^>]* => ",
                                     ERROR,
                                     "GROUP_ID_NOT_FOUND",
                                     "UNKNOWN_MEMBER_ID"),
-                    because("A member that LeaveGroup names twice is unknown the second time.")
+                    because("If LeaveGroup names a member twice, the second entry gets UNKNOWN_MEMBER_ID. Kafka reports success for both.")
                             .rule(
                                     "LeaveGroup",
                                     ".*#2\\]\\.error_code",
@@ -515,7 +519,7 @@ final class IntendedDifferences {
                                     "NONE")
                             .parting(),
                     because(
-                                    "Request versions that do not define TRANSACTION_ABORTABLE get INVALID_TXN_STATE. Kafka sometimes returns the former to them.")
+                                    "Request versions that do not define TRANSACTION_ABORTABLE get INVALID_TXN_STATE. Kafka sometimes returns TRANSACTION_ABORTABLE in these versions too.")
                             .rule(
                                     "Produce",
                                     "^v([3-9]|10) ",
@@ -561,7 +565,7 @@ final class IntendedDifferences {
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
                     because(
-                                    "The epoch is higher after a consumer group has become a classic group. Kafka starts again in an empty group, and does not count the last consumer's departure.")
+                                    "The generation or epoch is higher than in Kafka after a consumer group has become a classic group. Kafka resets it in an empty group, and does not increment it when the last consumer leaves.")
                             .rule(
                                     "JoinGroup",
                                     "\\(consumer group\\)=(Former|Empty)",
@@ -577,7 +581,7 @@ final class IntendedDifferences {
                                     "\\d+")
                             .parting(),
                     because(
-                                    "A rejected JoinGroup leaves an empty consumer group as it is. Kafka deletes the group.")
+                                    "A rejected JoinGroup leaves an empty consumer group unchanged. Kafka deletes the group.")
                             .endsSequence("JoinGroup"),
                     because("A deleted topic is removed from open transactions.")
                             .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
@@ -585,7 +589,7 @@ final class IntendedDifferences {
                                     "No marker is written to a partition in which the transaction has no records, so later offsets are lower than in Kafka.")
                             .endsSequence("EndTxn|InitProducerId"),
                     because(
-                                    "The broker's assignor may choose another assignment that is at least as balanced as Kafka's.")
+                                    "The server-side assignor may choose a different assignment, which is at least as balanced as Kafka's.")
                             .endsSequence("ConsumerGroupHeartbeat"),
                     because(
                                     "A static member may join again with its current member id, as it does after it was fenced. Kafka returns UNRELEASED_INSTANCE_ID.")
@@ -596,20 +600,20 @@ final class IntendedDifferences {
                                     "UNRELEASED_INSTANCE_ID",
                                     "NONE")
                             .parting(),
-                    because("A member that waits for partitions gets a shorter heartbeat interval.")
+                    because("A member that waits for a new target assignment, or for another member to revoke partitions, gets a heartbeat interval of 500 ms. Kafka returns the configured interval.")
                             .rule("ConsumerGroupHeartbeat", "heartbeat_interval_ms", "5000", "500"),
                     because(
-                                    "A regular expression is resolved within the heartbeat. Kafka resolves it later, in another group epoch.")
+                                    "A regex subscription is resolved during the heartbeat. Kafka resolves it asynchronously, in a later group epoch.")
                             .rule(
                                     "ConsumerGroupHeartbeat|ConsumerGroupDescribe",
                                     "group_ids?=\\[?r\\b",
                                     ".*(member|group|assignment)_epoch",
                                     "[1-9]\\d*",
                                     "[1-9]\\d*"),
-                    because("Any node may be told as the controller.")
+                    because("Any node may be reported as the controller or quorum leader, so the id may differ from Kafka's.")
                             .rule("Metadata|DescribeCluster", "controller_id", NODE, NODE)
                             .rule("DescribeQuorum", ".*leader_id", NODE, NODE),
-                    because("Who is to remove a voter that nobody knows is told that.")
+                    because("Removing an unknown voter returns VOTER_NOT_FOUND. Kafka may return NOT_LEADER_OR_FOLLOWER.")
                             .rule(
                                     "RemoveRaftVoter",
                                     ERROR,
@@ -624,19 +628,19 @@ final class IntendedDifferences {
                                     NOTHING),
                     because("The documentation of a setting is Moldau's own text.")
                             .rule("DescribeConfigs", ".*documentation", ANY, ANY),
-                    because("What is taken out of a list goes, whatever blanks stand around it.")
+                    because("The SUBTRACT operation of IncrementalAlterConfigs ignores whitespace around list elements. Kafka does not remove an element that has surrounding whitespace.")
                             .rule(
                                     "DescribeConfigs",
                                     ".*cleanup\\.policy.*value",
                                     "(delete,compact|compact,delete)",
                                     "delete|compact|"),
-                    because("Settings that have no effect yet have no default of the node's.")
+                    because("Topic and group settings that have no effect in Moldau do not list a broker setting as a synonym.")
                             .rule(
                                     "DescribeConfigs",
                                     ".*synonyms.log\\..*|results\\[32/(?!.*consumer\\.).*synonyms.*",
                                     SOMETHING,
                                     NOTHING),
-                    because("A node's settings and loggers are its own; `settings.md` has them.")
+                    because("Broker settings and loggers differ from Kafka's. `settings.md` lists Moldau's settings.")
                             .rule("DescribeConfigs", "results\\[[48]/.*configs.*", ANY, ANY),
                     because(
                                     "APIs and features that Moldau does not support are not advertised, and feature levels are Moldau's own.")
@@ -652,7 +656,7 @@ final class IntendedDifferences {
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
                     because(
-                                    "The metadata quorum is not a topic: it has other offsets and listeners.")
+                                    "The metadata quorum is not a topic, so its offsets, epochs, timestamps and listeners differ from Kafka's.")
                             .rule(
                                     "DescribeQuorum",
                                     ".*(high_watermark|leader_epoch|log_end_offset)",
@@ -676,7 +680,7 @@ final class IntendedDifferences {
         return new Group(reason, new ArrayList<>());
     }
 
-    /// `docs/differences.md`.
+    /// Returns the content of `docs/differences.md`.
     static String page() {
         var text = new StringBuilder(HEAD);
         for (var group : ALL) {
@@ -691,8 +695,9 @@ final class IntendedDifferences {
         return text.toString();
     }
 
-    /// The differences of one response that no rule covers. Where one cluster rejects something
-    /// that the other accepts for a listed reason, the fields next to that error code differ too.
+    /// Returns the differences of one response that no rule covers. If one cluster rejects, for a
+    /// listed reason, what the other accepts, the sibling fields of that error code are ignored
+    /// too.
     static List<Difference> unexplained(List<Difference> differences) {
         var otherOutcomes =
                 differences.stream()
@@ -710,7 +715,7 @@ final class IntendedDifferences {
         return rules().anyMatch(rule -> rule.covers(difference));
     }
 
-    /// Whether the two clusters are in different states after it.
+    /// Returns true if the two clusters are in different states after this difference.
     static boolean isParting(Difference difference) {
         return rules().anyMatch(rule -> rule.isParting() && rule.covers(difference));
     }

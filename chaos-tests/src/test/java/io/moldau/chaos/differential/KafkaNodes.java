@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
-/// A cluster of Apache Kafka, small enough to run beside a build: each node a process with little
-/// memory and few threads, broker and controller at once, ids from 1.
+/// An Apache Kafka cluster that is small enough to run during a build. Each node is a combined
+/// broker and controller process with a small heap and few threads. Node ids start at 1.
 final class KafkaNodes implements AutoCloseable {
-    /// As `clients/pom.xml` has it fetched.
+    /// The directory into which `clients/pom.xml` downloads Kafka's jars.
     static final String JARS = "kafka-server-4.4.0";
 
     private static final long START_TIMEOUT_NS = Duration.ofMinutes(4).toNanos();
@@ -38,15 +38,15 @@ final class KafkaNodes implements AutoCloseable {
         return IntStream.range(0, count).map(_ -> Acceptance.freePort()).boxed().toList();
     }
 
-    /// Starts the nodes and does not wait.
+    /// Starts the nodes without waiting for them.
     ///
-    /// @param home an empty folder, or one that does not exist
-    /// @param settings of every node, `key=value`
+    /// @param home a directory that is empty or does not exist
+    /// @param settings the settings of every node, as `key=value`
     static KafkaNodes launch(Path home, int count, List<String> settings) {
         return launch(home, count, settings, List.of());
     }
 
-    /// @param saslPorts of each node's SASL_PLAINTEXT listener; empty for none
+    /// @param saslPorts the port of each node's SASL_PLAINTEXT listener; empty for none
     static KafkaNodes launch(Path home, int count, List<String> settings, List<Integer> saslPorts) {
         var nodes = new KafkaNodes(home, count);
         var voters =
@@ -117,9 +117,9 @@ final class KafkaNodes implements AutoCloseable {
         }
     }
 
-    /// Waits until all nodes answer.
+    /// Waits until all nodes respond.
     ///
-    /// @throws IllegalStateException one ended, or did not in time
+    /// @throws IllegalStateException if a node exits or does not respond in time
     List<Integer> awaitServing() {
         long began = System.nanoTime();
         for (int i = 0; i < ports.size(); i++) {
@@ -127,7 +127,7 @@ final class KafkaNodes implements AutoCloseable {
             while (!probe.answers()) {
                 if (!processes.get(i).isAlive() || System.nanoTime() - began > START_TIMEOUT_NS) {
                     throw new IllegalStateException(
-                            "Kafka does not start: see node-%s/server.log in %s"
+                            "Kafka failed to start: see node-%s/server.log in %s"
                                     .formatted(i + 1, home));
                 }
             }
@@ -141,7 +141,7 @@ final class KafkaNodes implements AutoCloseable {
         for (var process : processes) {
             try {
                 if (!process.waitFor(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
-                    throw new IllegalStateException("Kafka does not end: " + process.pid());
+                    throw new IllegalStateException("timed out stopping the Kafka process " + process.pid());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -5,15 +5,16 @@ import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// One node of Apache Kafka, in a JVM of its own with Kafka's jars: formats its folder when that is
-/// new, and starts. One process instead of the two that Kafka's scripts take.
+/// The main class of an Apache Kafka node, run in its own JVM with Kafka's jars. It formats the
+/// data directory if necessary and starts the broker, in one process instead of the two that
+/// Kafka's scripts use.
 ///
-/// Kafka's classes are called by their names, since nothing here is compiled against them.
+/// It uses reflection, because this module is not compiled against Kafka's server classes.
 final class KafkaServer {
     private KafkaServer() {}
 
-    /// Arguments: the properties file, the data folder, and how `kafka-storage format` is to form
-    /// the quorum, such as `--standalone`.
+    /// Arguments: the properties file, the data directory, and the quorum options of
+    /// `kafka-storage format`, such as `--standalone`.
     public static void main(String[] arguments) throws ReflectiveOperationException {
         var properties = arguments[0];
         if (!Files.exists(Path.of(arguments[1], "meta.properties"))) {
@@ -44,7 +45,7 @@ final class KafkaServer {
                 System.exit(1);
             }
         } catch (InvocationTargetException e) {
-            throw new IllegalStateException("cannot format", e.getCause());
+            throw new IllegalStateException("cannot format Kafka's data directory", e.getCause());
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 
 /// The ports of a cluster's nodes, in the order of their ids.
 record Listeners(List<Integer> plaintext, List<Integer> sasl) {
-    /// The ports of nodes that are not running yet.
+    /// Allocates free ports for nodes that are not running yet.
     static Listeners free(int nodeCount) {
         return new Listeners(freePorts(nodeCount), freePorts(nodeCount));
     }

@@ -26,12 +26,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// What a cluster told in the course of a sequence that later requests refer to.
+/// The client-side state of one sequence on one cluster: the ids, epochs and sequence numbers from
+/// earlier responses that later requests use.
 ///
-/// Topics and groups are called as people would; on the wire their names begin with the sequence's
-/// own number.
+/// Topics and groups have short names here. On the wire, each name has the sequence's prefix.
 final class Memory {
-    /// Of a topic that nobody has made.
+    /// The id used for a topic that was never created.
     private static final Uuid NO_SUCH_ID = new Uuid(7, 7);
 
     private final Names names;
@@ -53,7 +53,7 @@ final class Memory {
         this.times = times;
     }
 
-    /// @param next sequence number of each partition, by topic and index
+    /// @param next the next sequence number of each partition, by `topic-index`
     record Producer(long id, short epoch, Map<String, Integer> next) {
         static final Producer NONE = new Producer(-1, (short) -1, Map.of());
     }
@@ -66,8 +66,8 @@ final class Memory {
         private static final FetchSession NONE = new FetchSession(0, 0);
     }
 
-    /// @param joined the request that made it one
-    /// @param others ids of all members, where it is the one that assigns
+    /// @param joined the JoinGroup request with which the member rejoins
+    /// @param others the ids of all members if this member is the group leader; otherwise empty
     record Member(String id, int generation, JoinGroupRequestData joined, List<String> others) {
         private static final Member NONE =
                 new Member("", -1, new JoinGroupRequestData(), List.of());
@@ -102,7 +102,7 @@ final class Memory {
         return producers.getOrDefault(client, Producer.NONE);
     }
 
-    /// The one that this client has; a new one where it has none.
+    /// Returns the client's fetch session, or the id and epoch that create a new one.
     FetchSession fetchSession(String client) {
         return fetchSessions.getOrDefault(client, FetchSession.NONE);
     }
@@ -111,7 +111,7 @@ final class Memory {
         return members(group).getOrDefault(client, Member.NONE);
     }
 
-    /// By client.
+    /// Returns the group's members by client id.
     Map<String, Member> members(String group) {
         return groups.getOrDefault(group, Map.of());
     }
@@ -158,7 +158,7 @@ final class Memory {
                                     fetched.sessionId(), fetchSession(client).epoch() + 1));
             case FetchResponseData _ -> fetchSessions.remove(client);
             case JoinGroupResponseData joined ->
-                    member(client, (JoinGroupRequestData) request, joined);
+                    onJoinGroupResponse(client, (JoinGroupRequestData) request, joined);
             default -> {}
         }
     }
@@ -180,19 +180,19 @@ final class Memory {
         }
     }
 
-    /// The node that leads, from 1; the first one where there is no such partition.
+    /// Returns the id of the partition's leader, or 1 if the partition does not exist.
     int leader(String topic, int partition) {
         return Math.max(1, leaders.getOrDefault(topic + "-" + partition, 1));
     }
 
-    /// What was appended since the last call: log ends by topic and index.
+    /// Returns the log end offsets of the partitions that were appended to since the last call.
     Map<About.Partition, Long> takeAppended() {
         var taken = Map.copyOf(appended);
         appended.clear();
         return taken;
     }
 
-    /// What was accepted is followed by the next.
+    /// Advances the log end offset and the producer's sequence number for each accepted batch.
     private void sequences(String client, ProduceRequestData sent, ProduceResponseData answer) {
         var offsets = new HashMap<About.Partition, Long>();
         for (var topic : answer.responses()) {
@@ -234,25 +234,27 @@ final class Memory {
         return new About.Partition(topic, index);
     }
 
-    /// Ids that a client was given and does not use any more: a group waits for them.
+    /// Returns and clears the member ids that clients received but no longer use. A rebalance would
+    /// wait for them.
     List<String> takeAbandoned(String group) {
         var ids = abandoned.remove(group);
         return ids == null ? List.of() : ids;
     }
 
-    private void member(String client, JoinGroupRequestData request, JoinGroupResponseData answer) {
+    private void onJoinGroupResponse(String client, JoinGroupRequestData request, JoinGroupResponseData answer) {
         var group = names.plain(request.groupId());
         var members = groups.computeIfAbsent(group, _ -> new TreeMap<>());
         switch (Errors.forCode(answer.errorCode())) {
             case NONE, MEMBER_ID_REQUIRED -> {
                 names.learn(answer.memberId(), "(id of " + client + ")");
-                var before = members.put(client, member(request, answer));
+                var before = members.put(client, joinedMember(request, answer));
                 if (before != null && !before.id().equals(answer.memberId())) {
                     abandoned.computeIfAbsent(group, _ -> new ArrayList<>()).add(before.id());
                 }
             }
-            // As clients do, it comes as a new one the next time. Not after a request without
-            // protocols: of its two mistakes, each cluster may have told another.
+            // Like a real client, join as a new member next time. The exception is a request
+            // without protocols: it has two errors, and each cluster may have returned a different
+            // one.
             case UNKNOWN_MEMBER_ID -> {
                 boolean hasProtocols =
                         !request.protocolType().isEmpty() && !request.protocols().isEmpty();
@@ -260,11 +262,11 @@ final class Memory {
                     members.values().removeIf(member -> member.id().equals(request.memberId()));
                 }
             }
-            default -> {} // It stays the member that it was, if it was one.
+            default -> {} // The client keeps its membership, if it has one.
         }
     }
 
-    private static Member member(JoinGroupRequestData request, JoinGroupResponseData answer) {
+    private static Member joinedMember(JoinGroupRequestData request, JoinGroupResponseData answer) {
         return new Member(
                 answer.memberId(),
                 answer.generationId(),

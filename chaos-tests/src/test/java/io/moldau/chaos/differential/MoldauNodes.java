@@ -17,9 +17,9 @@ final class MoldauNodes implements AutoCloseable {
         this.listeners = listeners;
     }
 
-    /// Starts the nodes and does not wait.
+    /// Starts the nodes without waiting for them.
     ///
-    /// @param settings of every node, `key=value`
+    /// @param settings the settings of every node, as `key=value`
     static MoldauNodes launch(String name, int count, List<String> settings) {
         var cluster = new MoldauNodes(Listeners.free(count));
         var peers =

@@ -11,11 +11,13 @@ import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.Struct;
 
-/// Makes one field of a request wrong: missing, doubled, or nonsense that its type allows.
+/// Mutates one field of a request: sets it to null, duplicates an array element, or substitutes an
+/// invalid value of its type.
 ///
 /// The same seed changes the same field of both clusters' requests in the same way.
 final class Mutation {
-    /// What would have a request wait, not be answered at all, or speak for another node.
+    /// Fields that are never mutated, because the request could then block, get no response, or
+    /// appear to come from another broker.
     private static final Set<String> KEPT =
             Set.of(
                     "acks",
@@ -30,7 +32,7 @@ final class Mutation {
                     "replica_id",
                     "retention_time_ms");
 
-    /// Lists in which Kafka never answers who names something twice.
+    /// Arrays for which Kafka never responds if they contain a duplicate.
     private static final Set<String> NOT_DOUBLED = Set.of("protocols", "resources");
 
     private record Place(Struct in, BoundField field) {}
@@ -85,7 +87,7 @@ final class Mutation {
     private void change(Place place) {
         var field = place.field();
         var value = place.in().get(field);
-        // All of the cluster's partitions would be other sequences' too.
+        // A null `topic_partitions` means all partitions, including those of other sequences.
         boolean toNull =
                 field.def.type.isNullable()
                         && !field.def.name.equals("topic_partitions")
@@ -109,11 +111,12 @@ final class Mutation {
                 doubled[array.length] = array[luck.below(array.length)];
                 yield doubled;
             }
-            default -> throw new IllegalArgumentException("cannot change " + value);
+            default -> throw new IllegalArgumentException("cannot mutate " + value);
         };
     }
 
-    /// The first two may name something that is then there: it belongs to this sequence.
+    /// Returns one of the first `choices` strings. The first two may become the name of a created
+    /// resource, which then belongs to this sequence.
     private String text(int choices) {
         return List.of("", names.onWire("odd"), "..", "x".repeat(300)).get(luck.below(choices));
     }

@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
-/// What the ids that one cluster gave in the course of a sequence stand for: two clusters give
-/// different ids to the same things.
+/// Maps the ids that one cluster assigned during a sequence to symbolic names, because two clusters
+/// assign different ids to the same resources.
 ///
-/// Names of topics and groups begin with the sequence's own number on the wire, so that sequences
-/// do not meet. Whoever reads a sequence does not see it.
+/// On the wire, topic and group names have the sequence's prefix, which isolates sequences from
+/// each other. Reports omit the prefix.
 final class Names {
     private static final Pattern NUMBERED = Pattern.compile("(User:)?s\\d+-.*", Pattern.DOTALL);
 
@@ -21,18 +21,18 @@ final class Names {
     private final Map<Object, String> known = new HashMap<>();
     private final Set<String> taken = new HashSet<>();
 
-    /// @param ports of the cluster's nodes
+    /// @param ports the ports of the cluster's nodes
     Names(long sequence, List<Integer> ports) {
         this.prefix = "s" + sequence + "-";
         this.ports = ports;
     }
 
-    /// As a topic or group of this sequence is called on the wire.
+    /// Returns the name with this sequence's prefix.
     String onWire(String name) {
         return prefix + name;
     }
 
-    /// Whether something belongs to another sequence.
+    /// Returns true if the name belongs to another sequence.
     boolean isForeign(String onWire) {
         return NUMBERED.matcher(onWire).matches() && !onWire.contains(prefix);
     }
@@ -41,7 +41,7 @@ final class Names {
         return onWire.replace(prefix, "");
     }
 
-    /// Remembers what an id stands for. A second id of the same thing is told from its first.
+    /// Registers the symbolic name of an id. A further id with the same name gets a numeric suffix.
     void learn(Object id, String name) {
         if (known.containsKey(id)) {
             return;
@@ -66,7 +66,7 @@ final class Names {
                 id, id.length() > Uuid.ZERO_UUID.toString().length() ? "(some id)" : id);
     }
 
-    /// The name of a delegation token, by its id or its HMAC in hexadecimal.
+    /// Returns the name of a delegation token, by its id or its HMAC in hexadecimal.
     String ofToken(String idOrHmac) {
         return known.getOrDefault(idOrHmac, idOrHmac.isEmpty() ? "" : "(an unknown token)");
     }

@@ -66,8 +66,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// What tools ask about topics, settings and the cluster, about something that is open to the
-/// client and something that is shut. None does harm where it is allowed.
+/// The permission cases for admin requests about topics, settings and the cluster. They name a
+/// resource that the client may access (`open`) and one that it may not (`shut`). An authorized
+/// request changes nothing that later cases depend on.
 final class OperatorCases {
     private OperatorCases() {}
 
@@ -236,7 +237,7 @@ final class OperatorCases {
                                                         .setName("nobody")
                                                         .setMechanism((byte) 1))),
                         cluster(ALTER)),
-                // Whoever may have tokens is in DelegationTokensIT.
+                // DelegationTokensIT covers principals that may use delegation tokens.
                 needs(3, new CreateDelegationTokenRequestData().setOwnerPrincipalName("edu")),
                 needs(2, new RenewDelegationTokenRequestData()),
                 needs(2, new ExpireDelegationTokenRequestData()),

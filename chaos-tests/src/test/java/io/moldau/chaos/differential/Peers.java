@@ -19,24 +19,25 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The other members of a group while one waits, to be let in or to be given its partitions: they
-/// do what clients would do, so that the wait ends.
+/// Drives the other members of a classic group while one client waits for a JoinGroup or SyncGroup
+/// response. They rejoin and sync as real clients would, so that the rebalance completes.
 final class Peers {
     private static final short VERSION = 5;
 
-    /// The last one in which a member need not name the protocol.
+    /// The last SyncGroup version in which a member need not name the protocol.
     private static final short SYNC_VERSION = 4;
 
-    /// Longer than a rebalance that needs nobody else.
+    /// Longer than a rebalance that waits for no other member.
     private static final int SOON_MS = 100;
 
-    /// It has to rejoin, or is refused: nothing tells which.
+    /// The wait when the request may either be rejected or block until other members rejoin. The
+    /// group's state does not show which.
     private static final int DOUBT_MS = 500;
 
-    /// An answer that waits for nobody.
+    /// The wait for a response that does not depend on other members.
     private static final int REFUSAL_MS = 5_000;
 
-    /// Rounds without an end, until somebody must be in the way.
+    /// After this many rounds, unknown members are assumed to block the rebalance and are removed.
     private static final int STRANGERS_AFTER = 20;
 
     private static final int PATIENCE_MS = 20_000;
@@ -56,9 +57,9 @@ final class Peers {
 
     private record Asked(String client, ApiKeys key, short version, ApiMessage request, int id) {}
 
-    /// @param connections of each client
-    /// @param hangUp ends that of one client
-    /// @param waiting the client that waits
+    /// @param connections returns a client's connection
+    /// @param hangUp closes a client's connection
+    /// @param waiting the client that waits for a response
     Peers(
             Memory memory,
             Function<String, Connection> connections,
@@ -72,8 +73,8 @@ final class Peers {
         this.waiting = waiting;
     }
 
-    /// How long the answer to a request may take, until it is clear that it waits for the others.
-    /// What they do must not depend on how busy the machine is.
+    /// Returns how long to wait for the response before concluding that it depends on the other
+    /// members. Their actions must not depend on the load of the machine.
     long patienceMs(ApiMessage request) {
         isSyncing = request instanceof SyncGroupRequestData;
         if (request instanceof JoinGroupRequestData join
@@ -93,7 +94,7 @@ final class Peers {
         return described().groupState().equals("PreparingRebalance") ? DOUBT_MS : SOON_MS;
     }
 
-    /// Does what the group's state asks of them, once each.
+    /// Sends the requests that the group's state requires of the other members, at most once each.
     void act() {
         takeRefusals();
         var now = described();
@@ -117,7 +118,7 @@ final class Peers {
                                     send(client, ApiKeys.SYNC_GROUP, sync(member));
                                 }
                             });
-            default -> {} // On its way.
+            default -> {} // The response is about to arrive.
         }
     }
 
@@ -125,7 +126,8 @@ final class Peers {
         return GroupSteps.sync(memory, group, leader, false);
     }
 
-    /// Who is refused gives up, as clients do, and is not waited for any longer.
+    /// Removes each member whose JoinGroup was rejected, as a real client would leave, so that the
+    /// group does not wait for it.
     private void takeRefusals() {
         for (var each : List.copyOf(asked)) {
             if (each.key() == ApiKeys.JOIN_GROUP
@@ -139,7 +141,7 @@ final class Peers {
         }
     }
 
-    /// Takes an answer that is there.
+    /// Reads a response that has arrived.
     private ApiMessage hear(Asked each) {
         var answer = connections.apply(each.client()).answer(each.id(), each.key(), each.version());
         heard.add(each);
@@ -149,7 +151,8 @@ final class Peers {
         return answer;
     }
 
-    /// Members of whom nobody knows any more: the answer to their request never came.
+    /// Returns the members whose ids no client knows, because their JoinGroup responses never
+    /// arrived.
     private List<String> strangers(DescribedGroup now) {
         var known = memory.members(group).values().stream().map(Member::id).toList();
         return now.members().stream()
@@ -189,7 +192,8 @@ final class Peers {
         }
     }
 
-    /// Takes the answers to what they asked, once the one who waited has its own.
+    /// Reads the responses to the other members' requests, after the waiting client has received
+    /// its own.
     void listen() {
         for (var each : asked) {
             if (heard.contains(each)) {
@@ -201,12 +205,13 @@ final class Peers {
             if (connections.apply(each.client()).hasAnswer(PATIENCE_MS)) {
                 hear(each);
             } else {
-                hangUp.accept(each.client()); // Nothing else is answered there before this.
+                hangUp.accept(each.client()); // The pending request would block all later ones.
             }
         }
     }
 
-    /// Who waited may have been refused and be a member still: then the others wait for it.
+    /// Rejoins the waiting client if its request was rejected but it is still a member, because the
+    /// other members then wait for it.
     private void bringBack(String peer) {
         var member = memory.members(group).get(waiting);
         if (member == null
@@ -214,7 +219,7 @@ final class Peers {
                 || !described().groupState().equals("PreparingRebalance")) {
             return;
         }
-        // On another connection: nobody has read its first answer yet.
+        // Use another connection, because the response on the first one has not been read yet.
         var answer =
                 connections
                         .apply(waiting + " again")

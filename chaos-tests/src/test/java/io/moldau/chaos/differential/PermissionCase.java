@@ -8,27 +8,28 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// A request that is asked again and again, with other permissions each time.
+/// A request that is sent several times, each time with different permissions.
 ///
-/// @param request made anew for each cluster, which has its own ids of topics
-/// @param grants what the client has, each time
+/// @param request builds the request for each cluster from that cluster's topic ids
+/// @param grants the client's ACLs for each attempt
 record PermissionCase(
         ApiKeys key,
         short version,
         Function<Function<String, Uuid>, ApiMessage> request,
         List<List<Grant>> grants) {
 
-    /// Every request that needs a permission.
+    /// Returns the cases of every request that needs a permission.
     static List<PermissionCase> all() {
         return Stream.concat(ClientCases.all().stream(), OperatorCases.all().stream()).toList();
     }
 
-    /// With nothing, with all that it needs, and with all but one.
+    /// Returns a case that is tried with no permission, with each needed permission missing in
+    /// turn, and with all of them.
     static PermissionCase needs(int version, ApiMessage request, Grant... needed) {
         return needs(version, ApiKeys.forId(request.apiKey()), _ -> request, needed);
     }
 
-    /// The same for a request that names topics by their ids.
+    /// The same, for a request that names topics by their ids.
     static PermissionCase needs(
             int version,
             ApiKeys key,
@@ -47,19 +48,20 @@ record PermissionCase(
         return new PermissionCase(key, (short) version, request, grants);
     }
 
-    /// One element for the topic or group that is open, and one for the other.
+    /// Returns one element for the resource `open` and one for `shut`.
     static <T> List<T> forBoth(Function<String, T> element) {
         return PermissionedCluster.NAMES.stream().map(element).toList();
     }
 
-    /// Tries something else as well.
+    /// Adds an attempt with these ACLs.
     PermissionCase or(Grant... other) {
         var more = new ArrayList<>(grants);
         more.add(List.of(other));
         return new PermissionCase(key, version, request, more);
     }
 
-    /// Leaves out the time when all is granted: it would do what the next ones build on.
+    /// Drops the last attempt, which has all permissions, because the request would then change
+    /// state that later cases depend on.
     PermissionCase onlyDenied() {
         return new PermissionCase(key, version, request, grants.subList(0, grants.size() - 1));
     }

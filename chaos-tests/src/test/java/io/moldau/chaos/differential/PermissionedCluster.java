@@ -41,13 +41,13 @@ import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// One node with an authorizer, an operator on `127.0.0.1` who may do everything, and a client on
-/// `127.0.0.2` who is given some permissions at a time.
+/// The connections to one node with an authorizer: an operator on `127.0.0.1` that is authorized
+/// for everything, and a client on `127.0.0.2` whose ACLs change for each request.
 ///
-/// Nobody needs a password for that: both have the same name, and the rules tell them by their
-/// address.
+/// No authentication is needed: both have the same principal, and the ACLs distinguish them by
+/// host.
 final class PermissionedCluster implements AutoCloseable {
-    /// Anybody can make the first rules with these; they close what was open.
+    /// These settings let any client create the first ACLs, which then restrict access.
     static final List<String> SETTINGS =
             List.of(
                     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -65,7 +65,8 @@ final class PermissionedCluster implements AutoCloseable {
     private static final String CLIENT = "127.0.0.2";
     private static final int TIMEOUT_MS = 20_000;
 
-    /// What tells of permissions. Of all else it only matters whether it is there.
+    /// The fields whose values depend on permissions. Of all other fields, only the presence of
+    /// their array element is compared.
     private static final Pattern TELLING = Pattern.compile(".*(error_code|authorized_operations)");
 
     private final int port;
@@ -90,8 +91,8 @@ final class PermissionedCluster implements AutoCloseable {
         }
     }
 
-    /// Makes what the requests name: a topic and a group that are open to the client, and others
-    /// that are shut.
+    /// Creates the resources that the requests name: a topic and a group `open` that the client may
+    /// access, and a topic and a group `shut` that it may not.
     void prepare() {
         var rules = new ArrayList<AclCreation>();
         rules.add(Grant.cluster(AclOperation.ALL).toHost(OPERATOR));
@@ -170,13 +171,13 @@ final class PermissionedCluster implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /// The client's answer with these permissions and no others.
+    /// Returns the response that the client gets with exactly these additional ACLs.
     Map<String, String> answer(PermissionCase asked, List<Grant> grants) {
         create(grants.stream().map(grant -> grant.toHost(CLIENT)).toList());
         try {
             var answer = answer(asked);
             while (answer.containsValue(Errors.COORDINATOR_LOAD_IN_PROGRESS.name())) {
-                answer = answer(asked); // As clients do.
+                answer = answer(asked); // Retry, as clients do.
             }
             return telling(answer);
         } finally {
@@ -212,7 +213,8 @@ final class PermissionedCluster implements AutoCloseable {
                 (short) 3);
     }
 
-    /// Kafka's broker learns of rules a moment after its controller has answered.
+    /// Waits for the number of ACLs. Kafka's broker applies an ACL shortly after the controller has
+    /// responded.
     private void awaitRules(int count) {
         var all =
                 new DescribeAclsRequestData()

@@ -15,15 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/// Every request, with each permission that it needs missing in turn: Moldau gives the same errors,
-/// and keeps silent about the same things, as Apache Kafka with its StandardAuthorizer.
-@EnabledOnOs(value = OS.LINUX, disabledReason = "elsewhere 127.0.0.2 has to be set up first")
+/// Sends every request with each required permission missing in turn. Moldau must return the same
+/// errors, and omit the same resources, as Apache Kafka with its StandardAuthorizer.
+@EnabledOnOs(value = OS.LINUX, disabledReason = "other systems do not configure 127.0.0.2 by default")
 class PermissionsIT {
-    /// Without these nobody could prove who it is.
+    /// The APIs that need no permission, because clients use them to authenticate.
     private static final Set<ApiKeys> OPEN =
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
-    /// Kafka refuses each user by itself as well, and forgets the name. Clients never look there.
+    /// Kafka also returns an error for each user, without the user's name. Clients ignore those
+    /// entries.
     private static final String NAMELESS =
             "DescribeUserScramCredentials v0 with nothing: results[]";
 
@@ -31,7 +32,7 @@ class PermissionsIT {
     void whoeverLacksAPermissionIsAnsweredAsByKafka() {
         Assumptions.assumeTrue(
                 Files.isDirectory(Acceptance.client(KafkaNodes.JARS)),
-                "Maven could not fetch Apache Kafka, so there is nothing to compare with");
+                "Maven could not download Apache Kafka, which the comparison requires");
         var home = Acceptance.emptied(Acceptance.work().resolve("permissions-kafka"));
         var settings = PermissionedCluster.SETTINGS;
         try (var kafkaNode = KafkaNodes.launch(home, 1, settings);
@@ -73,7 +74,7 @@ class PermissionsIT {
                         !expected.getOrDefault(path, "nothing")
                                 .equals(actual.getOrDefault(path, "nothing")))
                 .map(path ->
-                        "%s: %s is %s, and with Kafka %s"
+                        "%s: %s is %s, but Kafka returns %s"
                                 .formatted(
                                         asked,
                                         path,

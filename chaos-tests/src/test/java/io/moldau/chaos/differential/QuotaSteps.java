@@ -85,8 +85,8 @@ final class QuotaSteps {
         return alter(user, secondType, secondName, quotas, draw.chance(0.2), draw.chance(0.1));
     }
 
-    /// @param secondType of the entity, besides its user; null for none
-    /// @param secondName null for the default
+    /// @param secondType the entity's type in addition to the user; null for none
+    /// @param secondName null for the default entity
     private Step alter(
             String user,
             String secondType,

@@ -14,7 +14,7 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/// Requests about records: those that write, read, find and delete them.
+/// Generates requests that produce, fetch, look up and delete records.
 final class RecordSteps {
     private static final List<Compression> CODECS =
             List.of(
@@ -30,15 +30,15 @@ final class RecordSteps {
         this.draw = draw;
     }
 
-    /// Records as they are drawn; whose they are, and which sequence number they get, is known only
-    /// when they are sent.
+    /// The parameters of a record batch. Its producer id and sequence number are known only when it
+    /// is sent.
     ///
-    /// @param gap 0 where the sequence number is the next one
+    /// @param gap is added to the next expected sequence number
     record Batch(int codec, int count, int bytes, long afterOriginMs, boolean idempotent, int gap) {
         MemoryRecords records(
                 Memory memory, String client, String partition, boolean isTransactional) {
             var producer = idempotent ? memory.producer(client) : Memory.Producer.NONE;
-            // They go on with 0 after the largest: that one is before the first.
+            // Sequence numbers wrap around to 0, so the one before 0 is the largest.
             int sequence =
                     idempotent
                             ? (producer.next().getOrDefault(partition, 0) + gap) & Integer.MAX_VALUE
@@ -83,7 +83,7 @@ final class RecordSteps {
         return produce(client, topic, draw.partitions(topic), false, null);
     }
 
-    /// @param transactionalId of the request; null for none
+    /// @param transactionalId the request's transactional id; null for none
     Step produce(
             String client,
             String topic,
@@ -139,7 +139,7 @@ final class RecordSteps {
         return fetch(topic, partitions, offset, limit, partitionLimit, isolation, epoch);
     }
 
-    /// Reads the committed records of partitions from their beginning.
+    /// Reads the committed records of partitions from offset 0.
     Step fetchCommitted(String topic, List<Integer> partitions) {
         return fetch(topic, partitions, 0, 1 << 20, 1 << 20, (byte) 1, -1);
     }

@@ -39,7 +39,7 @@ record ScramLogin(ScramMechanism mechanism, String name, String password, boolea
                 });
     }
 
-    /// @return the error with which the node rejected the login, or [Errors#NONE]
+    /// @return the authentication error, or [Errors#NONE]
     Errors authenticate(Connection connection) {
         connection.ask(
                 ApiKeys.SASL_HANDSHAKE,

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// The steps that a seed stands for.
+/// Generates the sequence of steps for a seed.
 final class Sequence {
     static final int LENGTH = 50;
 
-    /// Each draws one step, or several that follow each other.
+    /// Each supplier generates one step or a series of consecutive steps.
     private final List<Supplier<List<Step>>> kinds = new ArrayList<>();
 
     private final List<Step> steps = new ArrayList<>();
@@ -35,7 +35,7 @@ final class Sequence {
         admin = new AdminSteps(draw);
     }
 
-    /// @param versions that both clusters serve
+    /// @param versions the API versions that both clusters support
     static List<Step> of(long seed, Map<ApiKeys, Versions> versions, int nodeCount) {
         return new Sequence(new Draw(new Luck(seed, 0), versions, nodeCount)).drawSteps();
     }

@@ -27,12 +27,12 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/// One sequence on one cluster: its connections, and what that cluster told in the course of it.
+/// Runs one sequence on one cluster, and holds its connections and client-side state.
 final class Session implements AutoCloseable {
     private static final int TIMEOUT_MS = 20_000;
     private static final int PEERS_AGAIN_MS = 50;
 
-    /// After these a cluster needs a moment until all its nodes know.
+    /// The requests whose changes take some time to propagate to all nodes.
     private static final Set<ApiKeys> CHANGES =
             Set.of(
                     ApiKeys.CREATE_TOPICS,
@@ -46,7 +46,7 @@ final class Session implements AutoCloseable {
                     ApiKeys.DELETE_ACLS,
                     ApiKeys.ALTER_CLIENT_QUOTAS);
 
-    /// Likewise; after these the users also authenticate again.
+    /// These changes propagate in the same way, and the users then authenticate again.
     private static final Set<ApiKeys> CREDENTIAL_CHANGES =
             Set.of(
                     ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
@@ -62,7 +62,7 @@ final class Session implements AutoCloseable {
 
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /// All that a sequence may have made.
+    /// The names of all topics that a sequence may create.
     private static final List<String> TOPICS = List.of("a", "b", "c", "d", "c.d", "c_d", "odd");
 
     private static final List<String> GROUPS =
@@ -128,7 +128,8 @@ final class Session implements AutoCloseable {
                 && join.memberEpoch() == 0) {
             answer = awaitRegexResolution(step, key, join);
         }
-        // A throttled connection is not read for a while, and a handshake begins a new login.
+        // The broker mutes a throttled connection for some time, and a handshake starts a
+        // re-authentication.
         if (answer.containsValue(Fields.THROTTLED) || step.key() == ApiKeys.SASL_HANDSHAKE) {
             connections.disconnect(key);
         }
@@ -194,8 +195,8 @@ final class Session implements AutoCloseable {
         return answer;
     }
 
-    /// The state of the group that a request joins, if it has been a consumer group; `Former` if it
-    /// is not one any more.
+    /// Returns the state of the group that a request joins, if it has been a consumer group, or
+    /// `Former` if it no longer is one.
     private Optional<String> stateBeforeJoin(Step step, ApiMessage request) {
         boolean joins =
                 request instanceof JoinGroupRequestData
@@ -245,7 +246,7 @@ final class Session implements AutoCloseable {
         return Map.of("", Exchange.CLOSED);
     }
 
-    /// @return the index of the node that is to be asked about something
+    /// Returns the index of the leader or coordinator that handles requests about the subject.
     private int responsible(About subject) {
         return switch (subject) {
             case About.Cluster() -> 0;
@@ -268,7 +269,7 @@ final class Session implements AutoCloseable {
         return Fields.of(key.messageType.responseSchemas()[version].read(answer), names, times);
     }
 
-    /// Who joins a group waits for its other members.
+    /// Returns the other members of the group if the request may wait for them.
     private Optional<Peers> peers(String client, ApiMessage request, int node) {
         var group =
                 switch (request) {
@@ -305,7 +306,8 @@ final class Session implements AutoCloseable {
         }
     }
 
-    /// Waits until what comes next no longer depends on when it comes.
+    /// Waits for the request's asynchronous effects, so that the next response does not depend on
+    /// timing.
     private void settle(Step step, ApiMessage request, boolean isDone) {
         if (isDone) {
             transactions.onSuccess(request);
@@ -339,7 +341,7 @@ final class Session implements AutoCloseable {
                 .setAllowAutoTopicCreation(false);
     }
 
-    /// Leaves nothing behind: the next sequences are not to be slower than the first ones.
+    /// Deletes the sequence's resources, so that later sequences do not run more slowly.
     @Override
     public void close() {
         connections.close();

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Leaves out of a sequence what a difference does not need.
+/// Removes the steps of a sequence that are not needed to reproduce a difference.
 ///
 /// Source: Zeller and Hildebrandt, Simplifying and Isolating Failure-Inducing Input, 2002.
 final class Shrinker {

@@ -6,13 +6,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /// One request of a sequence. It is built for each cluster from that cluster's earlier responses.
 ///
 /// @param client the client id, with a connection of its own; also the name of the producer or
-///   member that the response refers to
+///     member that the response refers to
 /// @param user the SCRAM user that the connection authenticates as, [#TOKEN] or [#SUPER_USER]
-/// @param about which node is responsible
-/// @param away which node receives the request: 0 is the responsible one, 1 the next one, and so on
-/// @param mutation the seed by which one of the request's fields is made invalid; 0 for none
+/// @param about the resource whose leader or coordinator is the responsible node
+/// @param away the node that receives the request: 0 is the responsible node, 1 the next one, and
+///     so on
+/// @param mutation the seed with which one of the request's fields is mutated; 0 for none
 /// @param isImmediate whether the request is sent without waiting for a transaction with a short
-///   timeout to be aborted
+///     timeout to be aborted
 record Step(
         String client,
         String user,
@@ -35,7 +36,7 @@ record Step(
     }
 
     sealed interface About {
-        /// Any node will do; the first one counts as responsible.
+        /// Any node can handle the request; the first node counts as responsible.
         record Cluster() implements About {}
 
         record Partition(String topic, int index) implements About {}
@@ -62,7 +63,7 @@ record Step(
         return new Step(client, name, about, away, key, version, mutation, isImmediate, request);
     }
 
-    /// The same request, unchanged and sent to the responsible node.
+    /// Returns the same step, not mutated and sent to the responsible node.
     Step exact() {
         return new Step(client, user, about, 0, key, version, 0, isImmediate, request);
     }

@@ -30,8 +30,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
 
-/// What owners, renewers, requesters and strangers are answered about delegation tokens, one line
-/// for each step. Each user's password is the name.
+/// Runs delegation token operations as owners, renewers, requesters and unrelated users, and
+/// records one result line for each. Each user's password is the user's name.
 final class TokenAnswers implements AutoCloseable {
     static final String USERS =
             "org.apache.kafka.common.security.plain.PlainLoginModule required"
@@ -45,8 +45,8 @@ final class TokenAnswers implements AutoCloseable {
     private final Map<String, DelegationToken> tokens = new HashMap<>();
     private final List<String> answers = new ArrayList<>();
 
-    /// @param open port of a listener that asks nobody who it is
-    /// @param asking port of one that speaks SASL without TLS
+    /// @param open the port of a PLAINTEXT listener
+    /// @param asking the port of a SASL_PLAINTEXT listener
     private TokenAnswers(int open, int asking) {
         this.open = "127.0.0.1:" + open;
         this.asking = "127.0.0.1:" + asking;
@@ -56,7 +56,7 @@ final class TokenAnswers implements AutoCloseable {
         try (var script = new TokenAnswers(open, asking)) {
             script.creations();
             script.allow("ann", AclOperation.CREATE_TOKENS, ResourceType.USER, "User:bob");
-            script.create("ann", "as bob", options(-1).owner(user("bob")));
+            script.create("ann", "for bob by ann", options(-1).owner(user("bob")));
             script.awaitTokens();
             script.renewals();
             script.descriptions();
@@ -76,21 +76,22 @@ final class TokenAnswers implements AutoCloseable {
     private void creations() {
         create("ann", "plain", new CreateDelegationTokenOptions());
         create("ann", "renewable", options(10 * MINUTE_MS).renewers(List.of(user("bob"))));
-        create("ann", "without end", options(-1));
-        create("ann", "of no time", options(0));
-        create("ann", "of ten years", options(TimeUnit.DAYS.toMillis(3_650)));
+        create("ann", "default lifetime", options(-1));
+        create("ann", "zero lifetime", options(0));
+        create("ann", "ten-year lifetime", options(TimeUnit.DAYS.toMillis(3_650)));
         create(
                 "ann",
-                "for a group",
+                "group renewer",
                 options(-1).renewers(List.of(new KafkaPrincipal("Group", "g"))));
-        create("ann", "in bob's name", options(-1).owner(user("bob")));
-        create("root", "for bob", options(-1).owner(user("bob")).renewers(List.of(user("cid"))));
-        create("root", "of a group", options(-1).owner(new KafkaPrincipal("Group", "g")));
-        create("", "of nobody", options(-1));
-        create("ann", "of a moment", options(1).renewers(List.of(user("bob"))));
+        create("ann", "for bob without an ACL", options(-1).owner(user("bob")));
+        create("root", "for bob by root", options(-1).owner(user("bob")).renewers(List.of(user("cid"))));
+        create("root", "group owner", options(-1).owner(new KafkaPrincipal("Group", "g")));
+        create("", "anonymous owner", options(-1));
+        create("ann", "1 ms lifetime", options(1).renewers(List.of(user("bob"))));
     }
 
-    /// Kafka's nodes learn of tokens and rules a moment after their controller has answered.
+    /// Waits until all tokens are visible. Kafka's brokers apply tokens and ACLs shortly after the
+    /// controller has responded.
     private void awaitTokens() {
         await().until(() ->
                 as("root").describeDelegationToken().delegationTokens().get().size()
@@ -118,7 +119,7 @@ final class TokenAnswers implements AutoCloseable {
 
     private void create(String who, String name, CreateDelegationTokenOptions options) {
         note(
-                who + " creates one " + name,
+                who + " creates the token " + name,
                 () -> {
                     var token = as(who).createDelegationToken(options).delegationToken().get();
                     tokens.put(name, token);
@@ -129,14 +130,14 @@ final class TokenAnswers implements AutoCloseable {
     private void renewals() {
         for (var who : List.of("ann", "bob", "cid", "root", "")) {
             renew(who, "renewable", MINUTE_MS);
-            renew(who, "for bob", MINUTE_MS);
-            renew(who, "as bob", MINUTE_MS);
+            renew(who, "for bob by root", MINUTE_MS);
+            renew(who, "for bob by ann", MINUTE_MS);
         }
         renew("ann", "renewable", -1);
         renew("ann", "renewable", 0);
         renew("ann", "renewable", TimeUnit.DAYS.toMillis(3_650));
         note(
-                "ann renews what is not there",
+                "ann renews an unknown token",
                 () -> {
                     var unknown = "no such key".getBytes(StandardCharsets.UTF_8);
                     return as("ann").renewDelegationToken(unknown).expiryTimestamp().get();
@@ -145,7 +146,7 @@ final class TokenAnswers implements AutoCloseable {
 
     private void renew(String who, String name, long periodMs) {
         note(
-                "%s renews %s for %s".formatted(who, name, periodMs),
+                "%s renews %s for %s ms".formatted(who, name, periodMs),
                 () ->
                         fromNow(
                                 as(who).renewDelegationToken(
@@ -185,7 +186,7 @@ final class TokenAnswers implements AutoCloseable {
                 .filter(known -> Arrays.equals(known.getValue().hmac(), token.hmac()))
                 .map(Map.Entry::getKey)
                 .findFirst()
-                .orElse("an unknown one");
+                .orElse("unknown token");
     }
 
     private void logins() {
@@ -193,14 +194,15 @@ final class TokenAnswers implements AutoCloseable {
             var token = tokens.get("renewable");
             var id = token.tokenInfo().tokenId();
             var key = token.hmacAsBase64String();
-            logIn("by the token", mechanism, id, key, true);
-            logIn("by another key", mechanism, id, "wrong", true);
-            logIn("by another token", mechanism, "no-such-token", key, true);
-            logIn("as if it were a user", mechanism, id, key, false);
+            logIn("with the token", mechanism, id, key, true);
+            logIn("with a wrong HMAC", mechanism, id, "wrong", true);
+            logIn("with an unknown token id", mechanism, "no-such-token", key, true);
+            logIn("with the token but without tokenauth", mechanism, id, key, false);
         }
     }
 
-    /// Who has come in by a token can do what its owner may, but nothing to tokens.
+    /// A client that authenticated with a token has the owner's permissions, but may not send token
+    /// requests.
     private void logIn(String how, String mechanism, String name, String password, boolean token) {
         var jaas =
                 "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\" tokenauth=\"%s\";"
@@ -209,18 +211,18 @@ final class TokenAnswers implements AutoCloseable {
             note(
                     "%s %s".formatted(mechanism, how),
                     () -> admin.describeCluster().nodes().get().size());
-            if (how.equals("by the token")) {
+            if (how.equals("with the token")) {
                 note(
-                        "it creates another",
+                        "the token's client creates a token",
                         () -> admin.createDelegationToken().delegationToken().get());
                 note(
-                        "it renews itself",
+                        "the token's client renews the token",
                         () ->
                                 admin.renewDelegationToken(tokens.get("renewable").hmac())
                                         .expiryTimestamp()
                                         .get());
                 note(
-                        "it describes",
+                        "the token's client describes tokens",
                         () -> admin.describeDelegationToken().delegationTokens().get());
             }
         }
@@ -228,10 +230,10 @@ final class TokenAnswers implements AutoCloseable {
 
     private void expirations() {
         for (var who : List.of("cid", "ann", "bob")) {
-            renew(who, "of a moment", MINUTE_MS);
-            expire(who, "of a moment", MINUTE_MS);
+            renew(who, "1 ms lifetime", MINUTE_MS);
+            expire(who, "1 ms lifetime", MINUTE_MS);
         }
-        expire("cid", "of a moment", -1);
+        expire("cid", "1 ms lifetime", -1);
         var gone = tokens.get("renewable");
         expire("cid", "renewable", MINUTE_MS);
         expire("", "renewable", MINUTE_MS);
@@ -244,13 +246,13 @@ final class TokenAnswers implements AutoCloseable {
         tokens.put("renewable", gone);
         expire("ann", "renewable", -1);
         renew("ann", "renewable", MINUTE_MS);
-        expire("root", "for bob", -1);
+        expire("root", "for bob by root", -1);
         describe("ann", null);
     }
 
     private void expire(String who, String name, long periodMs) {
         note(
-                "%s lets %s expire in %s".formatted(who, name, periodMs),
+                "%s expires %s in %s ms".formatted(who, name, periodMs),
                 () ->
                         fromNow(
                                 as(who).expireDelegationToken(
@@ -262,7 +264,7 @@ final class TokenAnswers implements AutoCloseable {
     }
 
     private static String told(TokenInformation token) {
-        return "%s by %s renewed by %s, expires after %s ms, %s at most"
+        return "owner %s, requester %s, renewers %s, expires after %s ms, maximum lifetime %s ms"
                 .formatted(
                         token.owner(),
                         token.tokenRequester(),
@@ -288,7 +290,7 @@ final class TokenAnswers implements AutoCloseable {
         }
     }
 
-    /// @param user empty for nobody in particular
+    /// @param user empty for the anonymous principal
     private Admin as(String user) {
         return users.computeIfAbsent(
                 user,

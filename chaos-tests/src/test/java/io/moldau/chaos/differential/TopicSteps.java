@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Requests about topics and their partitions.
+/// Generates requests about topics and their partitions.
 final class TopicSteps {
     private static final int TIMEOUT_MS = 10_000;
 
@@ -18,7 +18,7 @@ final class TopicSteps {
         this.draw = draw;
     }
 
-    /// With which a sequence begins.
+    /// Creates the topics with which every sequence starts.
     Step createUsual() {
         return draw.exactStep(
                 "admin",
@@ -31,7 +31,7 @@ final class TopicSteps {
                 });
     }
 
-    /// Where there are several nodes the replicas are placed by hand, and so the same on both
+    /// On several nodes the replicas are assigned explicitly, so that they are the same on both
     /// clusters.
     private CreateTopicsRequestData.CreatableTopic topic(
             String name, int partitions, Map<String, String> configs) {
@@ -138,7 +138,8 @@ final class TopicSteps {
     }
 
     Step metadata() {
-        // Up to v3 whoever asks for a topic makes it.
+        // Up to v3, a Metadata request always creates missing topics, so it names only existing
+        // ones.
         var names = draw.any(List.of("a"), List.of("a", "b"));
         var others = draw.any(names, List.of("c", "none"), List.of("b", "d"));
         boolean all = draw.chance(0.1);

@@ -37,7 +37,7 @@ final class TransactionSteps {
     /// The producer that was initialized last for the shared transactional id.
     private String current = "t";
 
-    /// @param members draws the member of group `g` whose offsets a transaction commits
+    /// @param members chooses the member of group `g` whose offsets a transaction commits
     TransactionSteps(
             Draw draw,
             RecordSteps records,
@@ -312,7 +312,7 @@ final class TransactionSteps {
         var producers = draw.any(List.<String>of(), List.<String>of(), List.of("t"));
         long durationMs = draw.any(-1, -1, -1, 3_600_000);
         var pattern = draw.any(null, null, "", "[xz]", "(");
-        // A changed duration filter would depend on the speed of the run.
+        // A mutated duration filter would make the response depend on timing.
         return draw.transactionStep(
                         "admin",
                         "x",

@@ -94,7 +94,7 @@ final class UserSteps {
     }
 
     Step describe() {
-        // A null list is not drawn: Kafka does not respond if it rejects such a request.
+        // A null list is not generated: Kafka does not respond if it rejects such a request.
         var users =
                 draw.any(
                         List.<String>of(),

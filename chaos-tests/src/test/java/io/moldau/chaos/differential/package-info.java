@@ -1,8 +1,8 @@
-/// Apache Kafka as the judge: the same requests go to it and to Moldau, and the answers are
-/// compared field by field.
+/// Differential tests: the same requests are sent to Apache Kafka and to Moldau, and the responses
+/// are compared field by field.
 ///
-/// What lives here: steps that are drawn from a seed, the comparison, the shortening of a sequence
-/// that shows a difference, and the list of differences that are meant to be. What it may touch:
-/// sockets, processes, Kafka's generated classes; never the broker's. Kafka's own jars are on no
-/// class path but its process's.
+/// The package generates request sequences from a seed, compares the responses, shrinks a sequence
+/// that shows a difference, and lists the intended differences. It uses sockets, processes and
+/// Kafka's generated message classes. Kafka's server jars are only on the class path of the Kafka
+/// processes.
 package io.moldau.chaos.differential;

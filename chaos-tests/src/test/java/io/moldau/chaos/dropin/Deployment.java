@@ -110,7 +110,8 @@ final class Deployment {
                 .toList();
     }
 
-    /// Environment variables, whose names are in capitals, and the lines of the settings file.
+    /// Returns a node's environment variables, whose names are upper case, and the lines of its
+    /// settings file.
     Map<String, String> node(int id) {
         Map<String, String> settings = pairs("all", id);
         for (String name : sections.keySet()) {
@@ -121,7 +122,8 @@ final class Deployment {
         return settings;
     }
 
-    /// A broker that knows the cluster id and the controllers' addresses, and has no credentials.
+    /// Returns the settings of a broker that knows the cluster id and the controllers' addresses,
+    /// but has no credentials.
     Map<String, String> stranger() {
         Map<String, String> settings = new LinkedHashMap<>();
         node(1).forEach((key, value) -> {

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Settings in the style of the common images give one cluster, and give an anonymous client and a
-/// node without credentials the access that they have on Kafka.
+/// Checks that settings in the style of the common container images form one cluster, and give an
+/// anonymous client and a node without credentials the same access as on Kafka.
 ///
 /// `-Dmoldau.dropin.broker=kafka` runs Apache Kafka on the same settings with the same assertions.
 class DropInIT {
@@ -149,7 +149,7 @@ class DropInIT {
                         BROKER, deployment.home(Deployment.STRANGER), deployment.stranger());
         processes.add(stranger);
         int broker = deployment.brokers().getFirst();
-        await("the stranger is listed or rejected")
+        await("the node without credentials is listed or rejected")
                 .atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(ExecutionException.class)
                 .until(() ->
@@ -158,11 +158,11 @@ class DropInIT {
         return brokersOf(deployment, broker).contains(Deployment.STRANGER);
     }
 
-    /// Kafka's broker exits when it cannot register in time. Moldau's keeps trying, and the node
-    /// that it dials logs the rejection.
+    /// Kafka's broker exits when it cannot register in time. Moldau's keeps retrying, and the node
+    /// that it connects to logs the rejection.
     private boolean wasRejected(NodeProcess stranger) throws Exception {
         return BROKER == Broker.KAFKA
                 ? !stranger.process().isAlive()
-                : processes.getFirst().logText().contains("a connection was refused");
+                : processes.getFirst().logText().contains("rejected a connection");
     }
 }

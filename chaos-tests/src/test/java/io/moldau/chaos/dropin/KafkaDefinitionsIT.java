@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Keeps the list of broker settings, with which `KafkaAgreementTest` compares the table of
-/// settings, equal to the definitions in Kafka's own jars.
+/// Checks that `kafka-broker-settings.txt` lists exactly the broker settings that Kafka's jars
+/// define. `KafkaAgreementTest` compares Moldau's settings with that list.
 class KafkaDefinitionsIT {
     @Test
     void theListHasEverySettingThatKafkaDefines() throws Exception {

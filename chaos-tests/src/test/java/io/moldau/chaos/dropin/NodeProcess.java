@@ -20,7 +20,8 @@ record NodeProcess(Process process, Path log) implements AutoCloseable {
         KAFKA
     }
 
-    /// @param settings environment variables, whose names are in capitals, and lines of the file
+    /// @param settings environment variables, whose names are upper case, and lines of the settings
+    ///     file
     static NodeProcess start(Broker broker, Path home, Map<String, String> settings)
             throws IOException {
         Map<String, String> environment = new LinkedHashMap<>();
@@ -42,7 +43,7 @@ record NodeProcess(Process process, Path log) implements AutoCloseable {
                                         quoted(Acceptance.executable()),
                                         lines.isEmpty() ? "" : "--config " + quoted(file));
 
-        // A script carries the variables, so that their bytes do not depend on this JVM's locale.
+        // A script exports the variables, so that their bytes do not depend on this JVM's locale.
         environment.put("LC_ALL", "C");
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         String exports =

@@ -20,8 +20,8 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/// Makes bad input from a seed. What it makes is one stretch of bytes for a connection, whole
-/// frames or not.
+/// Generates malformed input from a seed. Each input is a byte sequence to write to a connection,
+/// and need not be a whole frame.
 final class BadInput {
     private static final int GARBAGE_BYTES_MAX = 2_000;
     private static final int FLIPS_MAX = 8;
@@ -87,7 +87,7 @@ final class BadInput {
                 .array();
     }
 
-    /// A request that would be right as it is.
+    /// Returns a well-formed request.
     private byte[] request() {
         return switch (random.nextInt(6)) {
             case 0 ->
@@ -128,8 +128,8 @@ final class BadInput {
         };
     }
 
-    /// Version 9 names the topic. The checksum covers the batch, so a flip in it must not get
-    /// through.
+    /// Uses version 9, which names the topic. The CRC covers the batch, so the broker must reject a
+    /// bit flip in it.
     private byte[] produce() {
         var records =
                 MemoryRecords.withRecords(

@@ -25,10 +25,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/// Garbage, lies about lengths, half requests and idle connections against a real process: it
-/// serves on, and stays small.
+/// Sends random bytes, wrong frame sizes and truncated requests to a broker process, and leaves
+/// connections idle. The broker must keep serving, and its memory and open files must stay bounded.
 ///
-/// `-Dmoldau.bad.inputs` (20000) sets how many, `-Dmoldau.bad.seed` replays a run.
+/// `-Dmoldau.bad.inputs` (20000) sets the number of inputs, and `-Dmoldau.bad.seed` replays a run.
 class BadInputIT {
     private static final int INPUTS = Integer.getInteger("moldau.bad.inputs", 20_000);
     private static final long SEED =
@@ -53,18 +53,18 @@ class BadInputIT {
             send(
                     broker,
                     input,
-                    INPUTS / 10); // What is loaded and pooled once must not count as growth.
+                    INPUTS / 10); // Warm-up: class loading and pools are not growth.
             var before = broker.figures();
             send(broker, input, INPUTS);
             openHalf(broker);
             var after = broker.figures();
-            System.out.printf("before: %s%nafter:  %s%nhung up on: %s%n", before, after, hungUp);
+            System.out.printf("before: %s%nafter:  %s%nclosed by the broker: %s%n", before, after, hungUp);
 
             assertThat(broker.isAlive()).isTrue();
             assertThat(after.residentBytes() - before.residentBytes())
                     .as("growth")
                     .isLessThan(GROWTH_MAX);
-            await("connections are let go")
+            await("the broker closes the connections")
                     .atMost(Duration.ofSeconds(30))
                     .until(() ->
                             broker.figures().openFiles() - before.openFiles() < FILES_GROWTH_MAX);
@@ -72,13 +72,13 @@ class BadInputIT {
             assertThat(read(broker).getFirst()).isEqualTo("before");
             assertThat(read(broker).getLast()).isEqualTo("after");
             assertThat(read(broker))
-                    .as("nothing damaged was kept")
+                    .as("no corrupt record was stored")
                     .containsOnly("before", "strange", "after");
         }
     }
 
-    /// Sends so many inputs, several down one connection, and reads what comes until the broker
-    /// hangs up.
+    /// Sends `count` inputs, several per connection, and reads the responses until the broker
+    /// closes the connection.
     private void send(BrokerProcess broker, BadInput input, int count) throws IOException {
         for (int sent = 0; sent < count; sent += PER_CONNECTION) {
             try (var socket = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
@@ -89,7 +89,7 @@ class BadInputIT {
                 socket.shutdownOutput();
                 drain(socket.getInputStream());
             } catch (SocketException e) {
-                hungUp++; // In the middle of what we were saying, as it may.
+                hungUp++; // The broker may close the connection during a write.
             }
         }
     }
@@ -97,11 +97,12 @@ class BadInputIT {
     private static void drain(InputStream answers) throws IOException {
         var ignored = new byte[64 << 10];
         while (answers.read(ignored) >= 0) {
-            // What it says to bad input is another test's business.
+            // Other tests check the responses to malformed input.
         }
     }
 
-    /// Connections that say nothing, or stop in the middle of a frame, while others go on.
+    /// Opens connections that send nothing or stop in the middle of a frame, and checks that a
+    /// producer is still served.
     private static void openHalf(BrokerProcess broker) throws Exception {
         var sockets = new ArrayList<Socket>();
         try {
@@ -110,7 +111,7 @@ class BadInputIT {
                 sockets.add(socket);
                 if (i % 2 == 0) {
                     socket.getOutputStream()
-                            .write(new byte[] {0, 48, 0, 0, 0, 3}); // Promises 3 MiB.
+                            .write(new byte[] {0, 48, 0, 0, 0, 3}); // Declares 3 MiB.
                 }
             }
             produce(broker, "after");

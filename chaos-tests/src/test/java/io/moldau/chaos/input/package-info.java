@@ -1,6 +1,7 @@
-/// What a broker gets from strangers: garbage, half a request, a promise of gigabytes.
+/// Tests of how a broker process handles malformed input: random bytes, truncated requests and
+/// frames that declare a size of gigabytes.
 ///
-/// What lives here: generators of bad input and the tests that send it to a real process. What it
-/// may touch: `chaos.run`, sockets, kafka-clients' message classes to write requests that are
-/// nearly right.
+/// The package generates that input and sends it over sockets. It uses `chaos.run` to start the
+/// broker, and the message classes of kafka-clients to build the valid requests that it then
+/// corrupts.
 package io.moldau.chaos.input;

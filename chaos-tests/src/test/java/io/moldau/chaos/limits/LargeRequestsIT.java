@@ -38,7 +38,7 @@ class LargeRequestsIT {
     private static final int KEYED_ENTRIES = FULL ? 12_000 : 1_000;
     private static final int RESOURCES = FULL ? 10_000 : 200;
 
-    /// Leaves room for the elements that enclose the large array.
+    /// The number of entries reserved for the elements that enclose the large array.
     private static final int ENCLOSING = 3;
 
     private static final long REQUEST_MS_MAX = 2_000;
