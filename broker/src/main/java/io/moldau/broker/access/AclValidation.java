@@ -20,7 +20,7 @@ public final class AclValidation {
 
     private AclValidation() {}
 
-    /// Why the ACL has no effect, and how to correct it; empty if it can have one.
+    /// Returns why the ACL has no effect and how to correct it, or empty if the ACL can match.
     public static Optional<String> problem(AclBinding acl) {
         return hostProblem(acl.entry().host())
                 .or(() -> principalProblem(acl.entry().principal()))

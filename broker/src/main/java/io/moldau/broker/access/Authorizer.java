@@ -9,12 +9,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Decides who may do what, by Kafka's rules. What was asked before is answered from memory for as
-/// long as no rule changes.
+/// Authorizes operations against the ACLs in the metadata, with the semantics of Kafka's
+/// `StandardAuthorizer`. Results are cached until an ACL changes.
 ///
-/// May be called by any thread.
+/// Thread-safe.
 public final class Authorizer {
-    /// Questions that are remembered. Clients can ask for any name.
+    /// Bounds the cache, because clients can request arbitrary resource names.
     private static final int KNOWN_MAX = 20_000;
 
     private static final Verdict SUPER_USER = new Verdict.SuperUser();
@@ -24,16 +24,16 @@ public final class Authorizer {
     private final boolean allowsEveryone;
     private volatile Memory memory;
 
-    /// What followed from one set of rules.
+    /// The cached results for one version of the ACLs.
     private record Memory(AccessRules rules, ConcurrentMap<Question, Verdict> verdicts) {
         Memory(AccessRules rules) {
             this(rules, new ConcurrentHashMap<>());
         }
     }
 
-    /// @param rules those that hold at the moment
-    /// @param superUsers principals that may do everything
-    /// @param allowsEveryone `allow.everyone.if.no.acl.found`
+    /// @param rules supplies the current ACLs
+    /// @param superUsers matches the principals that are authorized for every operation
+    /// @param allowsEveryone the value of `allow.everyone.if.no.acl.found`
     public Authorizer(
             Supplier<AccessRules> rules, Predicate<String> superUsers, boolean allowsEveryone) {
         this.rules = rules;
@@ -42,7 +42,7 @@ public final class Authorizer {
         this.memory = new Memory(AccessRules.EMPTY);
     }
 
-    /// The principals that `super.users` names.
+    /// Parses the value of `super.users` into a set of principals.
     public static Set<String> superUsers(String setting) {
         return Arrays.stream(setting.split(";"))
                 .map(String::strip)
@@ -68,14 +68,14 @@ public final class Authorizer {
         return verdict;
     }
 
-    /// Whether there could be a resource of this type, whatever its name, for which the answer is
-    /// yes.
+    /// Returns true if the operation is allowed on at least one possible resource of the requested
+    /// type. The resource name is ignored.
     public boolean allowsSome(Question question) {
         return superUsers.test(question.principal())
                 || new Judge(current().rules(), allowsEveryone).allowsSome(question);
     }
 
-    @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
+    @SuppressWarnings("ReferenceEquality") // Images share the parts that did not change.
     private Memory current() {
         var now = rules.get();
         var known = memory;

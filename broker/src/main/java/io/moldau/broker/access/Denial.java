@@ -2,10 +2,10 @@ package io.moldau.broker.access;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Something that a client may not do, and asked for.
+/// An operation that a client requested and was not authorized to perform.
 ///
-/// @param clientId of the client that asked last
-/// @param count how often it was asked
+/// @param clientId the client id of the most recent attempt
+/// @param count the number of attempts
 public record Denial(
         Question question,
         Verdict verdict,

@@ -9,10 +9,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What was denied lately: each question once, however often it was asked. A new one is logged,
-/// unless strangers think up new ones all the time.
+/// The most recent authorization denials, with one entry for each distinct [Question]. A new entry
+/// is logged, subject to a rate limit, because clients can produce any number of distinct denials.
 ///
-/// May be called by any thread.
+/// Thread-safe.
 public final class Denials {
     private static final Logger LOGGER = LoggerFactory.getLogger(Denials.class);
     private static final int KEPT_MAX = 200;
@@ -21,7 +21,7 @@ public final class Denials {
 
     private final Clock clock;
 
-    /// The longest unasked one first.
+    /// In access order: the least recently denied entry comes first.
     private final Map<Question, Denial> denials = new LinkedHashMap<>(16, 0.75f, true);
 
     private long minuteBeganMs = Long.MIN_VALUE;
@@ -46,7 +46,7 @@ public final class Denials {
         }
     }
 
-    /// @return whether it is worth a line in the log
+    /// Records the denial and returns true if it should be logged.
     private synchronized boolean remember(
             Question question, Verdict verdict, ApiKeys request, String clientId) {
         long nowMs = clock.wallMs();
@@ -66,22 +66,22 @@ public final class Denials {
         return ++loggedThisMinute <= LOGGED_A_MINUTE_MAX;
     }
 
-    /// Why not, in a few words.
+    /// Returns a short explanation of the result.
     public static String reason(Verdict verdict) {
         return switch (verdict) {
             case Verdict.Denied(var rule) ->
-                    "a rule denies %s to %s"
+                    "an ACL denies %s to %s"
                             .formatted(rule.entry().operation(), rule.entry().principal());
-            case Verdict.NothingAllows _ -> "no rule allows it";
-            case Verdict.NoRules _ -> "there is no rule for the resource";
+            case Verdict.NothingAllows _ -> "no ACL allows the operation";
+            case Verdict.NoRules _ -> "the resource has no ACLs";
             case Verdict.ByPlugin(var allows) ->
                     "the authorizer plug-in %s it".formatted(allows ? "allows" : "denies");
             case Verdict.PluginFailed(var failure) -> "the authorizer plug-in failed: " + failure;
-            case Verdict.Allowed _, Verdict.SuperUser _ -> "it is allowed";
+            case Verdict.Allowed _, Verdict.SuperUser _ -> "the operation is allowed";
         };
     }
 
-    /// The latest first.
+    /// Returns the denials, most recent first.
     public synchronized List<Denial> latest() {
         return new ArrayList<>(denials.values()).reversed();
     }

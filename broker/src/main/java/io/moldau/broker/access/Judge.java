@@ -13,10 +13,10 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// What the rules say to a question: one that denies goes before all that allow.
+/// Evaluates a [Question] against a set of ACLs. A DENY ACL takes precedence over all ALLOW ACLs.
 ///
-/// Looks at the rules whose pattern can match the name, and at no others: the name itself, `*`, and
-/// each of the name's beginnings.
+/// Only the patterns that can match the resource name are looked up: the literal name, the wildcard
+/// `*`, and each prefix of the name.
 final class Judge {
     private static final String ANYTHING = ResourcePattern.WILDCARD_RESOURCE;
     private static final String EVERYONE = "User:*";
@@ -24,7 +24,7 @@ final class Judge {
     private final AccessRules rules;
     private final boolean allowsEveryone;
 
-    /// @param allowsEveryone what holds for resources without rules
+    /// @param allowsEveryone whether access to a resource without ACLs is allowed
     Judge(AccessRules rules, boolean allowsEveryone) {
         this.rules = rules;
         this.allowsEveryone = allowsEveryone;
@@ -58,7 +58,7 @@ final class Judge {
                                 && !question.resource().equals(Resource.NAMELESS_TOPIC));
     }
 
-    /// All that match the name, the most exact first.
+    /// Returns all patterns that match the resource, the most specific first.
     private static List<ResourcePattern> patterns(Resource resource) {
         var type = resource.type();
         var name = resource.name();
@@ -87,7 +87,7 @@ final class Judge {
                 && (entry.operation() == asked || entry.operation() == AclOperation.ALL);
     }
 
-    /// Whoever may read, write, change or delete something may know that it is there.
+    /// READ, WRITE, DELETE and ALTER imply DESCRIBE, and ALTER_CONFIGS implies DESCRIBE_CONFIGS.
     private static boolean allows(AccessControlEntry entry, AclOperation asked) {
         if (entry.permissionType() != AclPermissionType.ALLOW) {
             return false;
@@ -102,11 +102,11 @@ final class Judge {
         };
     }
 
-    /// Whether there could be a resource of the question's type, whatever its name, for which the
-    /// answer is yes. Looks at every rule.
+    /// Returns true if the operation is allowed on at least one possible resource of the requested
+    /// type. Scans all ACLs.
     boolean allowsSome(Question question) {
         if (allowsEveryone && rules.of(everything(question.resource().type())).isEmpty()) {
-            return true; // There are always names that no rule has.
+            return true; // Some resource name always has no ACL.
         }
         Set<String> deniedNames = new HashSet<>();
         Set<String> deniedPrefixes = new HashSet<>();

@@ -16,7 +16,6 @@ import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
-import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
 /// An authorizer that `authorizer.class.name` names, called through its [PluginExecutor].
@@ -78,14 +77,16 @@ public final class PluginAuthorizer {
         return ready(listener).isDone();
     }
 
-    /// One verdict for each action, in order. Never fails: a failure denies every action.
+    /// Returns one result for each action, in order. The future never fails: a plug-in failure
+    /// denies every action.
     public CompletableFuture<List<Verdict>> authorize(
             AuthorizableRequestContext client, List<Action> actions) {
         return executor.call(() -> verdicts(plugin.authorize(client, actions), actions.size()))
                 .exceptionally(failure -> Collections.nCopies(actions.size(), failed(failure)));
     }
 
-    private static List<Verdict> verdicts(List<AuthorizationResult> results, int expected) {
+    private static List<Verdict> verdicts(
+            List<org.apache.kafka.server.authorizer.AuthorizationResult> results, int expected) {
         return oneForEach(results, expected).stream().map(PluginAuthorizer::verdict).toList();
     }
 
@@ -96,8 +97,10 @@ public final class PluginAuthorizer {
                 .exceptionally(PluginAuthorizer::failed);
     }
 
-    private static Verdict verdict(AuthorizationResult result) {
-        return result == AuthorizationResult.ALLOWED ? ALLOWED : DENIED;
+    private static Verdict verdict(org.apache.kafka.server.authorizer.AuthorizationResult result) {
+        return result == org.apache.kafka.server.authorizer.AuthorizationResult.ALLOWED
+                ? ALLOWED
+                : DENIED;
     }
 
     private static Verdict failed(Throwable failure) {

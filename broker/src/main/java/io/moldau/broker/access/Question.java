@@ -2,8 +2,8 @@ package io.moldau.broker.access;
 
 import org.apache.kafka.common.acl.AclOperation;
 
-/// May `principal`, who comes from `host`, do this to that resource?
+/// An operation on a resource that a principal requests from a host.
 ///
-/// @param principal as in a rule, such as `User:edu`
-/// @param host the client's address, without a name
+/// @param principal in ACL format, such as `User:edu`
+/// @param host the client's IP address, not a host name
 public record Question(String principal, String host, AclOperation operation, Resource resource) {}

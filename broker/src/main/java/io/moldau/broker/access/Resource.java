@@ -3,7 +3,7 @@ package io.moldau.broker.access;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// Something that rules speak of, by its own name.
+/// A resource that ACLs apply to, identified by its type and literal name.
 public record Resource(ResourceType type, String name) {
     public static final Resource CLUSTER = new Resource(ResourceType.CLUSTER, "kafka-cluster");
 
@@ -23,7 +23,7 @@ public record Resource(ResourceType type, String name) {
         return new Resource(ResourceType.TRANSACTIONAL_ID, id);
     }
 
-    /// What a client hears to whom it is closed.
+    /// Returns the error for a client that is denied access to this resource.
     public Errors error() {
         return switch (type) {
             case TOPIC ->

@@ -2,21 +2,21 @@ package io.moldau.broker.access;
 
 import org.apache.kafka.common.acl.AclBinding;
 
-/// The answer to a [Question], and why it is so.
+/// The decision on a [Question], with its reason.
 public sealed interface Verdict {
-    /// `super.users` has the principal, or it is an admin: no rule is asked.
+    /// The principal is listed in `super.users` or is an admin user, so ACLs are not evaluated.
     record SuperUser() implements Verdict {}
 
-    /// A rule allows it, and none denies it.
+    /// An ACL allows the operation, and no ACL denies it.
     record Allowed(AclBinding rule) implements Verdict {}
 
-    /// A rule denies it, whatever others say.
+    /// An ACL denies the operation, which overrides any ALLOW ACL.
     record Denied(AclBinding rule) implements Verdict {}
 
-    /// No rule says anything of the resource: `allow.everyone.if.no.acl.found` decides.
+    /// The resource has no ACLs, so `allow.everyone.if.no.acl.found` decides.
     record NoRules(boolean allowsEveryone) implements Verdict {}
 
-    /// There are rules for the resource, and none of them allows it.
+    /// The resource has ACLs, but none of them allows the operation.
     record NothingAllows() implements Verdict {}
 
     /// An authorizer plug-in decided; it gives no reason.

@@ -22,7 +22,7 @@ public final class AccessGuard implements Guard {
     private final RequestNeeds needs;
     private final AclVersion aclVersion;
 
-    /// @param createsTopics whether topics are created because they were asked for
+    /// @param createsTopics whether topics are created automatically
     public AccessGuard(
             Authorizer authorizer,
             Denials denials,

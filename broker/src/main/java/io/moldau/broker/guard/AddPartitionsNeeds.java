@@ -14,8 +14,9 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// AddPartitionsToTxn: WRITE on the transactional id and on each topic. All partitions are added or
-/// none. Since v4 only brokers ask, which need CLUSTER_ACTION on the cluster.
+/// AddPartitionsToTxn requires WRITE on the transactional id and on each topic. Either all
+/// partitions are added or none. Since v4, only brokers send the request, and it requires
+/// CLUSTER_ACTION on the cluster.
 final class AddPartitionsNeeds {
     private AddPartitionsNeeds() {}
 

@@ -10,9 +10,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// One request on its way to its handler, as the rows of [RequestNeeds] see it.
+/// The context in which the checks of [RequestNeeds] authorize one request.
 ///
-/// @param image the metadata when the request came
+/// @param image the metadata image at the time the request was received
 record Call<Q extends ApiMessage, S extends ApiMessage>(
         RequestContext client,
         RequestHandler<Q, S> handler,
@@ -23,17 +23,19 @@ record Call<Q extends ApiMessage, S extends ApiMessage>(
         return permissions.allow(client, operation, resource);
     }
 
-    /// Where a no takes nothing away that was asked for.
+    /// Like [#may], but does not record a denial. Used where a denial only filters the response or
+    /// leads to another check.
     boolean might(AclOperation operation, Resource resource) {
         return permissions.wouldAllow(client, operation, resource);
     }
 
-    /// The answer to a request of which nothing is allowed.
+    /// Builds the response to a request that is denied as a whole.
     S refusal(Q request, Errors error) {
         return handler.errorResponse(request, error, error.message());
     }
 
-    /// The topic that a request gives by name or by id; null for an id that nobody knows.
+    /// Resolves a topic that a request identifies by name or by id. Returns null if the id is
+    /// unknown.
     @Nullable Resource topic(@Nullable String name, Uuid id) {
         var found = id.equals(Uuid.ZERO_UUID) ? name : image.topicName(id);
         return found == null ? null : Resource.topic(found);

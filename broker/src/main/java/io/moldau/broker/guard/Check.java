@@ -4,17 +4,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// What has to hold for a request, and what the client is answered where it does not.
+/// Authorizes a request and builds the error response for whatever is denied.
 ///
-/// @param <Q> the schema's request class
-/// @param <S> the schema's response class
+/// @param <Q> the generated request class
+/// @param <S> the generated response class
 @FunctionalInterface
 interface Check<Q extends ApiMessage, S extends ApiMessage> {
-    /// @param next what is to come: another check, or the handler. It may be given less than
-    ///   `request`, or nothing at all, and what it answers may be changed
+    /// @param next the next check, or the handler. A check may pass it only part of `request` or
+    ///     not call it at all, and may modify its response
     CompletableFuture<S> apply(Call<Q, S> call, Q request, Function<Q, CompletableFuture<S>> next);
 
-    /// Both have to hold, this one first.
+    /// Returns a check that applies this check and then `other`.
     default Check<Q, S> and(Check<Q, S> other) {
         return (call, request, next) -> apply(call, request, rest -> other.apply(call, rest, next));
     }

@@ -15,13 +15,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The words in which [RequestNeeds] is written.
+/// Factory methods for the checks in [RequestNeeds].
 final class Checks {
     private static final Check<?, ?> NOTHING = (_, request, next) -> next.apply(request);
 
     private Checks() {}
 
-    /// Finds the resource that a part of a request is about; null where nothing is needed for it.
+    /// Resolves the resource that a part of a request or response refers to. Returns null if the
+    /// part needs no authorization.
     @FunctionalInterface
     interface Named<I> {
         @Nullable Resource of(Call<?, ?> call, I part);
@@ -31,8 +32,9 @@ final class Checks {
         return (_, part) -> Resource.topic(name.apply(part));
     }
 
-    /// A topic that newer versions give by its id. An id that is not known here may be by the time
-    /// the handler looks: it is left to those who may do the same to every topic.
+    /// Resolves a topic that newer request versions identify by id. An id that is unknown now may
+    /// be known by the time the handler runs, so it is allowed only for clients that may perform
+    /// the operation on every topic.
     static <I> Named<I> topic(Function<I, String> name, Function<I, Uuid> id) {
         return (call, part) -> {
             var known = call.topic(name.apply(part), id.apply(part));
@@ -44,7 +46,7 @@ final class Checks {
         return (_, part) -> Resource.group(id.apply(part));
     }
 
-    /// One that a request need not have.
+    /// Resolves an optional transactional id. A null id needs no authorization.
     static <I> Named<I> transactionalId(Function<I, @Nullable String> id) {
         return (_, part) -> {
             var given = id.apply(part);
@@ -56,26 +58,26 @@ final class Checks {
         return (_, _) -> Resource.CLUSTER;
     }
 
-    /// Whatever has settings: topics and groups are asked for themselves, all else is the
-    /// cluster's.
+    /// Resolves a config resource. Topic and group configs are authorized on the topic or group,
+    /// and all other configs on the cluster.
     static <I> Named<I> configured(Function<I, Byte> type, Function<I, String> name) {
         return (_, part) ->
                 switch (ConfigResource.Type.forId(type.apply(part))) {
                     case TOPIC -> Resource.topic(name.apply(part));
                     case GROUP -> Resource.group(name.apply(part));
                     case BROKER, BROKER_LOGGER, CLIENT_METRICS -> Resource.CLUSTER;
-                    case UNKNOWN -> null; // The handler refuses it.
+                    case UNKNOWN -> null; // The handler rejects it.
                 };
     }
 
-    /// Nothing more is needed where the client may do something to the whole cluster.
+    /// Skips the authorization of a resource if the client is allowed `onCluster` on the cluster.
     static <I> Named<I> unless(AclOperation onCluster, Named<I> named) {
         return (call, part) ->
                 call.might(onCluster, Resource.CLUSTER) ? null : named.of(call, part);
     }
 
-    /// Anybody may ask.
-    @SuppressWarnings("unchecked") // It passes on a request of any class.
+    /// Returns a check that allows every request.
+    @SuppressWarnings("unchecked") // The check passes on a request of any class.
     static <Q extends ApiMessage, S extends ApiMessage> Check<Q, S> nothing() {
         return (Check<Q, S>) NOTHING;
     }
@@ -84,7 +86,7 @@ final class Checks {
         return check.equals(NOTHING);
     }
 
-    /// All have to hold, in their order.
+    /// Returns a check that applies the given checks in order.
     @SafeVarargs
     static <Q extends ApiMessage, S extends ApiMessage> Check<Q, S> all(
             Check<Q, S> first, Check<Q, S>... others) {
@@ -95,13 +97,13 @@ final class Checks {
         return all;
     }
 
-    /// All of the request needs it.
+    /// Requires the operation for the request as a whole.
     static <Q extends ApiMessage, S extends ApiMessage> Check<Q, S> needs(
             AclOperation operation, Named<Q> named) {
         return needs(operation, named, Call::refusal);
     }
 
-    /// @param refusal makes the answer
+    /// @param refusal builds the response if the operation is denied
     static <Q extends ApiMessage, S extends ApiMessage> Check<Q, S> needs(
             AclOperation operation, Named<Q> named, Refusal<Q, S> refusal) {
         return (call, request, next) -> {
@@ -113,11 +115,11 @@ final class Checks {
         };
     }
 
-    /// Each part needs it for itself. The handler is given what is allowed, and the answer has an
-    /// error for each of the others.
+    /// Requires the operation for each part of the request separately. The handler receives only
+    /// the allowed parts, and an error for each denied part is added to its response.
     ///
-    /// @param asked the parts of a request
-    /// @param answered the answers to them
+    /// @param asked returns the parts of a request
+    /// @param answered returns the corresponding parts of a response
     static <Q extends ApiMessage, S extends ApiMessage, I, A> Check<Q, S> each(
             AclOperation operation,
             Function<Q, ? extends Collection<I>> asked,
@@ -126,7 +128,7 @@ final class Checks {
         return each(operation, asked, named, answered, Call::refusal);
     }
 
-    /// @param refusal makes the answer of which the errors are taken
+    /// @param refusal builds the response from which the errors for the denied parts are taken
     static <Q extends ApiMessage, S extends ApiMessage, I, A> Check<Q, S> each(
             AclOperation operation,
             Function<Q, ? extends Collection<I>> asked,
@@ -157,7 +159,7 @@ final class Checks {
         };
     }
 
-    /// The answer to a request of which nothing is allowed.
+    /// Builds the response to a request that is denied as a whole.
     @FunctionalInterface
     interface Refusal<Q extends ApiMessage, S extends ApiMessage> {
         S of(Call<Q, S> call, Q request, Errors error);
@@ -188,14 +190,15 @@ final class Checks {
         return resource != null && resource.error() == error && denied.contains(resource);
     }
 
-    /// Messages know to which collection they belong.
+    /// Removes the elements before adding them, because an element of a generated keyed collection
+    /// can belong to only one collection.
     private static <A> void move(Collection<A> from, Collection<A> into) {
         var all = new ArrayList<A>(from.size());
         from.removeIf(all::add);
         into.addAll(all);
     }
 
-    /// The answer is left without what the client may not know of.
+    /// Removes the parts of the response for which the client is not authorized.
     static <Q extends ApiMessage, S extends ApiMessage, A> Check<Q, S> shows(
             AclOperation operation, Function<S, ? extends Collection<A>> answered, Named<A> named) {
         return (call, request, next) ->
@@ -224,8 +227,8 @@ final class Checks {
         return resource == null || call.might(operation, resource);
     }
 
-    /// All of its collections can be changed, whoever made the original.
-    @SuppressWarnings("unchecked") // A message is copied into one of its own class.
+    /// Returns a deep copy whose collections are mutable, even if those of the original are not.
+    @SuppressWarnings("unchecked") // duplicate() returns an instance of the same class.
     static <M extends ApiMessage> M copy(M message) {
         return (M) message.duplicate();
     }

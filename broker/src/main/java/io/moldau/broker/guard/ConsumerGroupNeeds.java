@@ -17,7 +17,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Groups of KIP-848: READ or DESCRIBE on the group, and DESCRIBE on all of its topics.
+/// ConsumerGroupHeartbeat requires READ on the group, and ConsumerGroupDescribe requires DESCRIBE
+/// on it. Both also require DESCRIBE on the group's topics (KIP-848).
 final class ConsumerGroupNeeds {
     private ConsumerGroupNeeds() {}
 
@@ -56,7 +57,8 @@ final class ConsumerGroupNeeds {
                 OperationBits.ofConsumerGroups());
     }
 
-    /// The assignments contain topic names, so a group is described only if all of them may be.
+    /// The assignments contain topic names, so a group is described only if the client is allowed
+    /// DESCRIBE on all of those topics.
     private static DescribedGroup visible(Call<?, ?> call, DescribedGroup group) {
         var topics =
                 group.members().stream()
@@ -73,6 +75,6 @@ final class ConsumerGroupNeeds {
                         .setGroupId(group.groupId())
                         .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
                         .setErrorMessage(
-                                "The group reads topics that the client may not describe.");
+                                "The group has assigned topics that the client is not authorized to describe.");
     }
 }

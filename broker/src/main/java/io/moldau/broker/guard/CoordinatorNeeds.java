@@ -11,8 +11,8 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
-/// FindCoordinator: DESCRIBE on each group or transactional id, and CLUSTER_ACTION on the cluster
-/// for those of share groups.
+/// FindCoordinator requires DESCRIBE on each group or transactional id. A share coordinator lookup
+/// requires CLUSTER_ACTION on the cluster.
 final class CoordinatorNeeds {
     private CoordinatorNeeds() {}
 
@@ -36,7 +36,7 @@ final class CoordinatorNeeds {
         };
     }
 
-    /// Since v4.
+    /// Since v4, a request contains a list of keys.
     private static Check<FindCoordinatorRequestData, FindCoordinatorResponseData> many(
             FindCoordinatorRequestData request) {
         return each(

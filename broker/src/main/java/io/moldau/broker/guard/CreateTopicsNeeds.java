@@ -13,8 +13,8 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/// CreateTopics: CREATE on the cluster or on each topic. The settings of the new topic are told to
-/// those who have DESCRIBE_CONFIGS on it.
+/// CreateTopics requires CREATE on the cluster or on each topic. The response includes a new
+/// topic's configs only if the client is allowed DESCRIBE_CONFIGS on that topic.
 final class CreateTopicsNeeds {
     private CreateTopicsNeeds() {}
 

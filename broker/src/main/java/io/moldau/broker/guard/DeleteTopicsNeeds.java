@@ -7,7 +7,7 @@ import static org.apache.kafka.common.acl.AclOperation.DELETE;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 
-/// DeleteTopics: DELETE on each topic, given by name or, since v6, by id.
+/// DeleteTopics requires DELETE on each topic, which is identified by name or, since v6, by id.
 final class DeleteTopicsNeeds {
     private DeleteTopicsNeeds() {}
 

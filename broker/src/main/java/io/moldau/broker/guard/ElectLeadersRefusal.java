@@ -4,7 +4,8 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// ElectLeaders has an error for the whole answer since v1, beside those of the partitions.
+/// Builds the response to a denied ElectLeaders request. Since v1, the response has a top-level
+/// error code in addition to the partition errors.
 final class ElectLeadersRefusal {
     private ElectLeadersRefusal() {}
 

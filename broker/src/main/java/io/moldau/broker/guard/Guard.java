@@ -9,12 +9,14 @@ import java.util.List;
 
 /// Authorizes requests before their handlers receive them.
 public interface Guard {
-    /// The same handlers, each behind its row of [RequestNeeds].
+    /// Wraps each handler with its check from [RequestNeeds].
     List<RequestHandler<?, ?>> inFrontOf(Collection<RequestHandler<?, ?>> handlers);
 
-    /// For fetches, whose topics are in their session and not in the request.
+    /// Returns the topic authorization for Fetch, whose topics may be in the fetch session instead
+    /// of the request.
     ReadableTopics readableTopics();
 
-    /// For regex subscriptions, whose topics the group coordinator resolves.
+    /// Returns the topic authorization for regex subscriptions, whose topics the group coordinator
+    /// resolves.
     TopicAuthorizer topicAuthorizer(RequestContext client);
 }

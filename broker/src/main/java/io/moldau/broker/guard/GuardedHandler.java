@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A handler that is asked for what the client may have, and for nothing else.
+/// Authorizes a request and passes only its allowed parts to the wrapped handler.
 final class GuardedHandler<Q extends ApiMessage, S extends ApiMessage>
         implements RequestHandler<Q, S> {
     private final RequestHandler<Q, S> handler;

@@ -17,8 +17,9 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Metadata: DESCRIBE on each topic. Whoever names none is told of those that may be described. A
-/// topic that is created by the question needs CREATE as well, on the cluster or on itself.
+/// Metadata requires DESCRIBE on each topic. A request for all topics returns those that the client
+/// is authorized to describe. Automatic topic creation also requires CREATE on the cluster or on
+/// the topic.
 final class MetadataNeeds {
     private MetadataNeeds() {}
 
@@ -43,7 +44,8 @@ final class MetadataNeeds {
                                     : unless(CREATE, topic(MetadataNeeds::name)).of(call, asked),
                     MetadataResponseData::topics);
 
-    /// Who gave an id is told no name. There is no way to say so before v12.
+    /// Omits the name of a denied topic that was requested by id. The name is nullable only since
+    /// v12.
     private static MetadataResponseData refusal(
             Call<MetadataRequestData, MetadataResponseData> call,
             MetadataRequestData request,
@@ -80,7 +82,8 @@ final class MetadataNeeds {
                 || (call.client().apiVersion() == 0 && request.topics().isEmpty());
     }
 
-    /// Of a request that named topics none may be left. To v0 that would mean all of them.
+    /// Handles a request whose topics may all have been denied. In v0, an empty list means all
+    /// topics, so the topics are then removed from the response.
     private static CompletableFuture<MetadataResponseData> named(
             MetadataRequestData rest,
             Function<MetadataRequestData, CompletableFuture<MetadataResponseData>> next) {

@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/// OffsetDelete: DELETE on the group, READ on each topic.
+/// OffsetDelete requires DELETE on the group and READ on each topic.
 final class OffsetDeleteNeeds {
     private OffsetDeleteNeeds() {}
 
@@ -29,7 +29,8 @@ final class OffsetDeleteNeeds {
                         (_, refused, error) -> refusal(refused, error)));
     }
 
-    /// The handler's own refusal is about the group, and names no topic.
+    /// Builds partition-level errors. The handler's own error response has only a group-level error
+    /// and no topics.
     private static OffsetDeleteResponseData refusal(OffsetDeleteRequestData request, Errors error) {
         var response = new OffsetDeleteResponseData();
         for (var topic : request.topics()) {

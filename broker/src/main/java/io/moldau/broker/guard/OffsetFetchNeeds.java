@@ -17,8 +17,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.Errors;
 
-/// OffsetFetch: DESCRIBE on each group, and on each topic. Whoever asks for all of a group's
-/// offsets is told those that may be told.
+/// OffsetFetch requires DESCRIBE on each group and on each topic. A request for all offsets of a
+/// group returns those of the topics that the client is authorized to describe.
 final class OffsetFetchNeeds {
     private OffsetFetchNeeds() {}
 
@@ -52,7 +52,8 @@ final class OffsetFetchNeeds {
                         .apply(call, request, next);
     }
 
-    /// Only v1 has no error for the group, and says it of each partition.
+    /// Before v2, the response has no group-level error code, so the error is set on each
+    /// partition.
     private static OffsetFetchResponseData refusal(
             Call<OffsetFetchRequestData, OffsetFetchResponseData> call,
             OffsetFetchRequestData request,
@@ -100,7 +101,7 @@ final class OffsetFetchNeeds {
         return resource != null && call.might(DESCRIBE, resource);
     }
 
-    /// The handler reads a newer image, in which an id that is unknown here may be a topic.
+    /// The handler reads a newer image, in which an id that is unknown here may resolve to a topic.
     private static void authorize(Call<?, ?> call, OffsetFetchResponseTopics topic) {
         var resource =
                 Objects.requireNonNullElse(

@@ -27,10 +27,10 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// The bitfields that tell a client what it may do (KIP-430). Handlers set every bit that there is;
-/// here those are left that hold for the client.
+/// Computes the authorized operations bit fields of responses (KIP-430). A handler sets the bits of
+/// all operations, and these checks keep only those that the client is authorized for.
 final class OperationBits {
-    /// The schema's value for "was not asked for".
+    /// The protocol's value for a field that the client did not request.
     private static final int NOT_ASKED = Integer.MIN_VALUE;
 
     private static final List<AclOperation> OF_CLUSTER =
@@ -117,7 +117,7 @@ final class OperationBits {
         return bits(call, Resource.group(id), OF_GROUP);
     }
 
-    /// Who may not describe the cluster is told of no operation at all.
+    /// Returns no operations for a client that is not authorized to describe the cluster.
     private static int cluster(Call<?, ?> call, int asked) {
         if (asked == NOT_ASKED) {
             return asked;

@@ -9,12 +9,14 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/// The authorizer as the checks of [RequestNeeds] call it.
+/// The interface through which the checks of [RequestNeeds] call the authorizer.
 interface Permissions {
-    /// Whether the client may do what it requested. A denial is recorded for the operator.
+    /// Returns true if the client is authorized for the operation. A denial is recorded for the
+    /// operator.
     boolean allow(RequestContext client, AclOperation operation, Resource resource);
 
-    /// Like [#allow], where a denial does not reject anything that was requested.
+    /// Like [#allow], but does not record a denial. Used where a denial does not reject anything
+    /// that was requested.
     boolean wouldAllow(RequestContext client, AclOperation operation, Resource resource);
 
     /// Whether the client may perform the operation on any resource of the type.

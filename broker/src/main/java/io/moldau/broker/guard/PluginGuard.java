@@ -34,7 +34,7 @@ import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/// Authorizes requests with an authorizer plug-in, by the same table as [AccessGuard].
+/// Authorizes requests with an authorizer plug-in, using the same checks as [AccessGuard].
 public final class PluginGuard implements Guard {
     /// Runs the checks of one request, which wait for the plug-in. A connection has at most one
     /// request in progress, so the number of connections bounds these threads.

@@ -11,11 +11,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A handler behind an authorizer plug-in. The check runs on a virtual thread, before and after the
-/// handler; the handler itself runs on the connection's event loop.
+/// Authorizes a request with an authorizer plug-in and passes it to the wrapped handler. The check
+/// runs on a virtual thread, before and after the handler; the handler itself runs on the
+/// connection's event loop.
 ///
-/// It does not pipeline: two requests of one connection could leave the plug-in in either order.
-/// Kafka also processes one request of a connection at a time.
+/// Requests are not pipelined, because the plug-in could complete two requests of one connection in
+/// either order. Kafka also processes one request of a connection at a time.
 final class PluginGuardedHandler<Q extends ApiMessage, S extends ApiMessage>
         implements RequestHandler<Q, S> {
     private final RequestHandler<Q, S> handler;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// first failure the rest of the request is denied without further calls, so that a request waits
 /// for the time limit at most once.
 final class PluginPermissions implements Permissions {
-    /// A topic whose id is unknown has no name that the plug-in could decide by.
+    /// The result for an unknown topic id, which has no name to pass to the plug-in.
     private static final Verdict NAMELESS = new Verdict.ByPlugin(false);
 
     private record Key(AclOperation operation, Resource resource) {}

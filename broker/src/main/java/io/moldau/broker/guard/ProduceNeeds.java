@@ -10,10 +10,10 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 
-/// Produce: WRITE on the transactional id, if there is one, and on each topic.
+/// Produce requires WRITE on the transactional id, if there is one, and on each topic.
 ///
-/// With `acks=0` nobody waits for an answer: whoever was denied something learns it by the end of
-/// the connection.
+/// A request with `acks=0` has no response, so the broker signals a denial by closing the
+/// connection.
 final class ProduceNeeds {
     private ProduceNeeds() {}
 

@@ -10,8 +10,8 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// InitProducerId: WRITE on the transactional id. Who has none needs IDEMPOTENT_WRITE on the
-/// cluster, or WRITE on some topic (KIP-679).
+/// InitProducerId requires WRITE on the transactional id. Without a transactional id, it requires
+/// IDEMPOTENT_WRITE on the cluster or WRITE on any topic (KIP-679).
 final class ProducerIdNeeds {
     private ProducerIdNeeds() {}
 

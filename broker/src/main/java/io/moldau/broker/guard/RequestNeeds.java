@@ -61,15 +61,15 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// Which operation on which resource each request needs: one row for each API key, to be held
-/// beside the table "Operations and Resources on Protocols" of Kafka's documentation.
+/// The operations and resources that each API requires, with one check per API key. It corresponds
+/// to the table "Operations and Resources on Protocols" in Kafka's documentation.
 ///
-/// `needs` is about the whole request, `each` about each of its parts, `shows` about what the
-/// answer tells. What does not fit into a row has a class of its own, which is named there.
+/// [Checks#needs] authorizes a whole request, [Checks#each] authorizes each part of a request, and
+/// [Checks#shows] filters a response. APIs with more complex requirements have their own classes.
 final class RequestNeeds {
     private final Map<ApiKeys, Check<?, ?>> rows = new EnumMap<>(ApiKeys.class);
 
-    /// @param createsTopics whether topics are created because they were asked for
+    /// @param createsTopics whether topics are created automatically
     RequestNeeds(BooleanSupplier createsTopics) {
         records();
         groups();
@@ -84,8 +84,8 @@ final class RequestNeeds {
         rows.put(key, check);
     }
 
-    /// @throws IllegalStateException if the table has no row for the handler's API key
-    @SuppressWarnings("unchecked") // The row of a key uses the classes of its schema.
+    /// @throws IllegalStateException if no check is registered for the handler's API key
+    @SuppressWarnings("unchecked") // The check of an API key uses that API's message classes.
     <Q extends ApiMessage, S extends ApiMessage> Check<Q, S> of(RequestHandler<Q, S> handler) {
         var check = (Check<Q, S>) rows.get(handler.key());
         if (check == null) {
@@ -96,7 +96,7 @@ final class RequestNeeds {
 
     private void records() {
         row(ApiKeys.PRODUCE, ProduceNeeds.check());
-        // What a fetch session holds is not in the request: FetchHandler asks for each topic.
+        // The request omits the topics of its fetch session, so FetchHandler authorizes each topic.
         row(ApiKeys.FETCH, nothing());
         row(
                 ApiKeys.LIST_OFFSETS,
@@ -254,7 +254,7 @@ final class RequestNeeds {
         row(ApiKeys.SASL_HANDSHAKE, nothing());
         row(ApiKeys.SASL_AUTHENTICATE, nothing());
         row(ApiKeys.CREATE_DELEGATION_TOKEN, TokenNeeds.create());
-        // For a token's owner and renewers: their handlers ask.
+        // The handlers verify that the client is the token's owner or one of its renewers.
         row(ApiKeys.RENEW_DELEGATION_TOKEN, nothing());
         row(ApiKeys.EXPIRE_DELEGATION_TOKEN, nothing());
         row(ApiKeys.DESCRIBE_DELEGATION_TOKEN, TokenNeeds.describe());

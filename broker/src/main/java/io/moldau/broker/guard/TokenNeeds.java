@@ -14,10 +14,10 @@ import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/// Delegation tokens: one's own are always open to one.
+/// Authorizes delegation token requests. A principal can always create and describe its own tokens.
 ///
-/// Others' need CREATE_TOKENS or DESCRIBE_TOKENS on their owner (KIP-373), or DESCRIBE on the
-/// token.
+/// The tokens of another owner require CREATE_TOKENS or DESCRIBE_TOKENS on that owner (KIP-373), or
+/// DESCRIBE on the token.
 final class TokenNeeds {
     private TokenNeeds() {}
 

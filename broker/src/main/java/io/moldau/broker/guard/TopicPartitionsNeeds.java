@@ -11,8 +11,8 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 
-/// DescribeTopicPartitions: DESCRIBE on each topic. Whoever names none is told of those that may be
-/// described, and no cursor points at another.
+/// DescribeTopicPartitions requires DESCRIBE on each topic. A request for all topics returns those
+/// that the client is authorized to describe, and the cursor never refers to any other topic.
 final class TopicPartitionsNeeds {
     private TopicPartitionsNeeds() {}
 

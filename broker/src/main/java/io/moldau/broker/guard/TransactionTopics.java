@@ -6,7 +6,8 @@ import io.moldau.broker.access.Resource;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 
-/// DescribeTransactions names no topic that the client may not know of.
+/// Removes the topics that the client is not authorized to describe from a DescribeTransactions
+/// response.
 final class TransactionTopics {
     private TransactionTopics() {}
 

@@ -1,13 +1,13 @@
-/// What each request needs, and what becomes of the parts that a client may not have.
+/// Request authorization: the permissions that each API requires, and the handling of the parts of
+/// a request that are denied.
 ///
-/// What lives here: [RequestNeeds], the table to hold beside Kafka's documentation, and the little
-/// that carries it out between the decoder and the handlers. What it may touch: requests, answers,
-/// the authorizer and the names in the metadata image. Who calls it: `broker.app`, which puts
-/// [AccessGuard] in front of the handlers where an authorizer is configured; elsewhere nothing of
-/// this runs.
+/// [RequestNeeds] defines the permissions, and the other classes enforce them between the request
+/// decoder and the handlers. They use requests, responses, the authorizer and the names in the
+/// metadata image. `broker.app` wraps the handlers with a [Guard] if an authorizer is configured;
+/// otherwise none of this code runs.
 ///
-/// Source: the documentation's "Operations and Resources on Protocols", and what Apache Kafka 4.3.1
-/// answers.
+/// Source: "Operations and Resources on Protocols" in Kafka's documentation, and the responses of
+/// Apache Kafka 4.3.1.
 @NullMarked
 package io.moldau.broker.guard;
 

@@ -27,7 +27,7 @@ final class EngineSettings {
     private final boolean requiresCertificate;
 
     /// @param interBroker provides the key store if `listener` has none: in Kafka a broker only
-    ///   dials the controller listener, whereas here it also accepts connections
+    ///     connects to the controller listener, whereas here it also accepts connections
     EngineSettings(NodeListener listener, NodeListener interBroker, boolean requiresCertificate) {
         this.requiresCertificate = requiresCertificate;
         this.text = new HashMap<>(listener.settings());
@@ -59,7 +59,7 @@ final class EngineSettings {
                 .toList();
     }
 
-    /// Typed where Kafka defines the setting, and as text where only a plug-in knows it.
+    /// Returns the settings, parsed to their types if Kafka defines them, and as strings otherwise.
     Map<String, Object> typed() throws IOException, GeneralSecurityException {
         var typed = new HashMap<String, Object>(text);
         typed.putAll(TYPES.parse(text));

@@ -101,7 +101,8 @@ final class ListenerEngines implements PeerEngines, AutoCloseable {
         return settings.files().stream().map(ListenerEngines::versionOf).toList();
     }
 
-    /// Includes the size, because a file that was read half written can keep its time.
+    /// Includes the size, because a file that was read while partially written can keep its
+    /// modification time.
     private static String versionOf(Path file) {
         try {
             return Files.getLastModifiedTime(file) + " " + Files.size(file);
@@ -122,7 +123,7 @@ final class ListenerEngines implements PeerEngines, AutoCloseable {
             } catch (InvalidSettingException unusable) {
                 LOGGER.atWarn()
                         .addKeyValue("reason", unusable.getMessage())
-                        .log("the port between nodes keeps its previous certificates");
+                        .log("failed to reload the certificates of the port between nodes; keeping the previous ones");
             }
         }
         return loaded.factory();

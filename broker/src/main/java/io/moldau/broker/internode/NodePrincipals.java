@@ -56,7 +56,7 @@ final class NodePrincipals {
             return false; // The password identifies a node.
         }
         if (!listener.authenticates() && !hasTrustStore(listener)) {
-            return true; // The JDK's default authorities sign for anyone.
+            return true; // The JDK's default CAs issue certificates to anyone.
         }
         boolean anonymousIsSuperUser =
                 !listener.clientAuth().equals("required")
@@ -75,7 +75,7 @@ final class NodePrincipals {
                 .collect(Collectors.toSet());
     }
 
-    /// The certificates that are accepted, for an operator.
+    /// Describes the accepted certificates for log messages.
     static String describe(NodeListener listener) {
         return isRestricted(listener)
                 ? "a trusted certificate with this node's subject or of one of super.users"

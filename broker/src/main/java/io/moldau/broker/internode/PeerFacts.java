@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Everything that the protection of the port between nodes depends on.
+/// The inputs that determine how the port between nodes is protected.
 ///
 /// @param listener the Kafka listener whose credentials apply, unless all are plaintext
 /// @param loopback whether the port is bound to a loopback address
-/// @param needsPeers whether the node is of no use without other nodes
+/// @param needsPeers whether the node cannot operate without other nodes
 /// @param controllersMayBeOpen whether this is a broker-only node with a plaintext controller
-///   listener, whose controllers may lack the inter-broker listener's settings
+///     listener, whose controllers may lack the inter-broker listener's settings
 public record PeerFacts(
         ClusterConfig cluster,
         Mode mode,

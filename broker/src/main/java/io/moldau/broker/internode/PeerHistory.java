@@ -11,14 +11,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// How the port between nodes was protected at this node's last start. It is kept in the file
+/// The protection of the port between nodes at this node's last start. It is stored in the file
 /// `port-protection` of the quorum directory, which released versions ignore.
 public enum PeerHistory {
     /// The node belongs to no cluster yet.
     NEW,
-    /// The node founded a cluster alone and no other node has joined.
+    /// The node bootstrapped a single-node cluster, and no other node has joined.
     ALONE,
-    /// A member of a cluster, without the file: the other nodes may expect no protection.
+    /// The node is a cluster member and the file does not exist, so the other nodes may expect no
+    /// protection.
     OPEN,
     /// The port needed protection and had none, so it was closed or on loopback.
     CONFINED,
@@ -70,7 +71,7 @@ public enum PeerHistory {
         return name().toLowerCase(Locale.ROOT) + "\n";
     }
 
-    /// Makes this the history that the next start reads. It is durable on return.
+    /// Stores this value for the next start. It is durable on return.
     ///
     /// @throws UncheckedIOException if it cannot be written
     public void write(Path quorumDirectory) {

@@ -32,7 +32,8 @@ public final class PeerPlan {
         this.policy = PeerPolicy.decide(facts, this::defectOf);
     }
 
-    /// Decides and validates the credentials. Reads files; writes and binds nothing.
+    /// Determines the policy and validates the credentials. Reads files, but writes no file and
+    /// binds no socket.
     ///
     /// @throws InvalidSettingException if the node must not start with these settings
     /// @throws IllegalStateException if the quorum directory is corrupt
@@ -102,7 +103,7 @@ public final class PeerPlan {
             case EXPLICIT -> explicit();
             case LISTENER -> byListener(facts.listener().orElseThrow());
             case OPEN, LOOPBACK -> PeerProtection.of(Optional.empty(), Optional.empty());
-            // The node must still be able to dial itself.
+            // The node must still be able to connect to itself.
             case CLOSED ->
                     PeerProtection.ofListener(
                             Optional.empty(),

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The decision on how the port between nodes is protected. Pure.
+/// The decision on how the port between nodes is protected. Computing it has no side effects.
 ///
-/// @param description who can use the port, and how to change that
+/// @param description states which peers can use the port, and how to change that
 /// @param severity the level at which the description is logged
 /// @param expectsAuthentication whether to raise the alert while the port accepts unauthenticated
-///   connections
-/// @param history what the next start must know
+///     connections
+/// @param history the value to store for the next start
 public record PeerPolicy(
         Kind kind,
         String description,
@@ -50,7 +50,8 @@ public record PeerPolicy(
         ERROR
     }
 
-    /// @param defectOf why a listener's credentials cannot be used; called only if they are needed
+    /// @param defectOf returns why a listener's credentials cannot be used; called only if they are
+    ///     needed
     /// @throws InvalidSettingException if the node needs other nodes and cannot protect the port
     public static PeerPolicy decide(
             PeerFacts facts, Function<NodeListener, Optional<String>> defectOf) {
@@ -100,8 +101,8 @@ public record PeerPolicy(
                 PeerHistory.AUTHENTICATED);
     }
 
-    /// The other nodes may run a version, or settings, without protection, so this one cannot
-    /// demand it on its own.
+    /// The other nodes may run a version or settings without protection, so this node cannot
+    /// require it unilaterally.
     private static PeerPolicy existing(PeerFacts facts) {
         if (facts.listener().isEmpty() && !facts.expectsAuthentication()) {
             return unprotected(facts);
@@ -115,7 +116,7 @@ public record PeerPolicy(
                                 "restart each node with the same cluster.secret and cluster.secret.required=false, then each without the latter");
         return open(
                 facts,
-                "%s, because this cluster was founded without protection: %s"
+                "%s, because this cluster was bootstrapped without protection: %s"
                         .formatted(ANYONE, remedy),
                 Severity.ERROR);
     }
@@ -185,7 +186,7 @@ public record PeerPolicy(
                         facts,
                         "any process on this machine can join the cluster through the loopback port",
                         Severity.NONE)
-                : open(facts, ANYONE + ": give all nodes a cluster.secret", Severity.WARNING);
+                : open(facts, ANYONE + ": set the same cluster.secret on all nodes", Severity.WARNING);
     }
 
     private static PeerPolicy open(PeerFacts facts, String description, Severity severity) {

@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// A setting that limits how much of something may exist.
+/// A setting that limits the number or total size of one kind of resource.
 enum Limit {
     TOPICS("max.topics"),
     PARTITIONS("max.partitions"),

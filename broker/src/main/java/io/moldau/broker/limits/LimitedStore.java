@@ -41,8 +41,8 @@ public final class LimitedStore implements MetadataStore {
             this.counter = counter;
         }
 
-        /// The image is counted only while no command is in flight: it may or may not show one that
-        /// is.
+        /// Recounts from the image only while no command is in flight, because the image may or may
+        /// not include such a command.
         long usedIn(ClusterImage image) {
             if (inFlight == 0) {
                 used = counter.applyAsLong(image);

@@ -2,7 +2,8 @@ package io.moldau.broker.quota;
 
 import org.jspecify.annotations.Nullable;
 
-/// What one client may use, by the quotas of one moment. Null where it has no bound.
+/// The rate limits that apply to one user and client id under one version of the quota
+/// configuration. A limit is null if the client has no quota of that type.
 record Allowance(
         QuotaRules rules,
         String user,
@@ -13,7 +14,7 @@ record Allowance(
         @Nullable RateLimit mutations) {
     static final Allowance NONE = new Allowance(QuotaRules.NONE, "", "", null, null, null, null);
 
-    @SuppressWarnings("ReferenceEquality") // New quotas are new rules.
+    @SuppressWarnings("ReferenceEquality") // A quota change creates a new instance.
     boolean isFor(QuotaRules now, String asking, String calledId) {
         return rules == now && clientId.equals(calledId) && user.equals(asking);
     }

@@ -10,11 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The quotas of the cluster, and what clients of this node have used of them.
+/// The cluster's quota configuration, and the usage of the clients of this node.
 ///
 /// Thread-safe: clients that share a quota may be on different event loops.
 public final class ClientQuotas implements ImageListener {
-    /// Counters that are kept at least; clients make up as many ids as they like.
+    /// The number of rate limits at which idle ones are evicted. Clients can use arbitrary client
+    /// ids.
     private static final int LIMITS_MAX = 10_000;
 
     private static final ClientQuotas NONE =
@@ -35,19 +36,19 @@ public final class ClientQuotas implements ImageListener {
         this.nextSweepNanos = clock.monotonicNanos();
     }
 
-    /// Nobody has a quota, for ever.
+    /// Returns a shared instance that has no quotas.
     public static ClientQuotas none() {
         return NONE;
     }
 
-    /// Begins with what the cluster has.
+    /// Loads the quotas from the initial metadata image.
     public void start(ClusterImage now) {
         image = now;
         rules = new QuotaRules(now.quotas());
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
+    @SuppressWarnings("ReferenceEquality") // Images share the parts that did not change.
     public synchronized void published(ClusterImage before, ClusterImage after) {
         image = after;
         if (before.quotas() != after.quotas()) {
@@ -55,7 +56,8 @@ public final class ClientQuotas implements ImageListener {
         }
     }
 
-    /// Whether nobody has a quota. To be asked first, since nothing else costs anything then.
+    /// Returns true if no quota is configured. Callers check this first and skip all quota work if
+    /// so.
     public boolean isOff() {
         return rules.isEmpty();
     }
@@ -74,9 +76,10 @@ public final class ClientQuotas implements ImageListener {
         return windows.sizeMs();
     }
 
-    /// What a client may use.
+    /// Returns the quotas that apply to a client.
     ///
-    /// @param last what the same connection had before
+    /// @param last the previous result for the same connection, which is reused if it is still
+    ///     valid
     Allowance allowance(Allowance last, String user, String clientId) {
         var now = rules;
         return last.isFor(now, user, clientId)
@@ -91,15 +94,16 @@ public final class ClientQuotas implements ImageListener {
                         limit(now.find(QuotaKey.CONTROLLER_MUTATION_RATE, user, clientId)));
     }
 
-    /// Asks to let a new connection in.
+    /// Records a new connection against the `connection_creation_rate` of its IP address, unless
+    /// that quota is already exceeded.
     ///
-    /// @return 0 if it may come in, else how many milliseconds its address has to wait
+    /// @return 0 if the connection is allowed; otherwise the throttle time in milliseconds
     public long connect(InetAddress address) {
         var limit = isOff() ? null : limit(rules.find(address));
         return limit == null ? 0 : limit.tryUse(1, nowNanos());
     }
 
-    /// How many new connections all clients together may have in a second.
+    /// Sets the broker-wide limit on new connections per second.
     public void limitNewcomers(int perSecond) {
         newcomers =
                 perSecond == Integer.MAX_VALUE
@@ -107,7 +111,7 @@ public final class ClientQuotas implements ImageListener {
                         : new RateLimit(perSecond, windows.savedMs(), nowNanos());
     }
 
-    /// How many of them may come to one listener.
+    /// Sets one listener's limit on new connections per second.
     public void limitNewcomers(String listener, int perSecond) {
         if (perSecond == Integer.MAX_VALUE) {
             newcomersByListener.remove(listener);
@@ -117,9 +121,9 @@ public final class ClientQuotas implements ImageListener {
         }
     }
 
-    /// A new connection was let in.
+    /// Records an accepted connection against the broker-wide and listener limits.
     ///
-    /// @return for how many milliseconds no other should be, on the same listener
+    /// @return the time in milliseconds for which the listener should stop accepting connections
     public long letIn(String listener) {
         return Math.max(use(newcomers), use(newcomersByListener.get(listener)));
     }
@@ -143,13 +147,14 @@ public final class ClientQuotas implements ImageListener {
                 share, _ -> new RateLimit(share.perSecond(), savedMs, nowNanos()));
     }
 
-    /// Whoever still holds one that is forgotten looks again, since the rules are others.
+    /// Evicts idle rate limits. It also replaces the [QuotaRules] instance, so that a connection
+    /// that still references an evicted limit resolves its quotas again.
     private synchronized void forgetRested() {
         long now = nowNanos();
         if (now - nextSweepNanos < 0) {
             return;
         }
-        // A sweep visits every counter, so it must not run for every new client id.
+        // A sweep visits every rate limit, so it must not run for every new client id.
         nextSweepNanos = now + TimeUnit.MILLISECONDS.toNanos(windows.sizeMs());
         if (limits.values().removeIf(limit -> limit.isRested(now))) {
             rules = new QuotaRules(image.quotas());

@@ -48,7 +48,7 @@ public final class ClientUse {
     ///
     /// A client that reconnects would escape the throttle time of its last response. If the quota
     /// is already exceeded, the connection's first request that counts against it is therefore
-    /// delayed. The client has not been told of this delay, so it is bounded to stay below request
+    /// delayed. The client does not know about this delay, so it is bounded to stay below request
     /// timeouts.
     ///
     /// @return 0, or the milliseconds after which this must be called again for the same request
@@ -82,7 +82,7 @@ public final class ClientUse {
         allowance = current;
     }
 
-    /// Returns true if `producer_byte_rate` covers the given bytes without a pause.
+    /// Returns true if `producer_byte_rate` covers the given bytes without throttling.
     public boolean coversProduce(long bytes) {
         return allowance.produced() == null
                 || allowance.produced().available(quotas.nowNanos()) >= (double) bytes;

@@ -3,11 +3,11 @@ package io.moldau.broker.quota;
 import io.moldau.env.Clock;
 import org.jspecify.annotations.Nullable;
 
-/// The `consumer_byte_rate` of one connection's client, as a fetch sees it. Thread-safe.
+/// Applies a client's `consumer_byte_rate` to the fetches of one connection. Thread-safe.
 ///
-/// A response may carry the bytes that the client has saved, plus one quota window in advance, so
-/// the throttle time that follows is about one window. A client that has exceeded its quota gets no
-/// records, on any connection, until that connection has waited out its throttle time.
+/// A response may carry the client's unused quota, plus one quota window in advance, so the
+/// throttle time that follows is about one window. A client that has exceeded its quota gets no
+/// records, on any connection, until the throttle time of that connection has elapsed.
 public final class FetchQuota {
     public static final FetchQuota UNLIMITED = new FetchQuota(null, Clock.system(), 0);
 

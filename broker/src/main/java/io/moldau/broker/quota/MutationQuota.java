@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/// The `controller_mutation_rate` of one request's client (KIP-599). Handlers ask it for each
+/// The `controller_mutation_rate` of one request's client (KIP-599). Handlers check it for each
 /// topic, so a large request uses no more of the quota than several small ones. Thread-safe.
 public final class MutationQuota {
     public static final MutationQuota UNLIMITED = new MutationQuota(null, Clock.system(), false);

@@ -8,20 +8,21 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Which quota counts for whom. The first that is there does, kind by kind of quota: a client id of
-/// a user before the user, the user before the client id, and each by name before the default.
+/// Finds the quota that applies to a client. For each quota type, the first configured entity wins,
+/// in Kafka's order of precedence: the named user, the default user, and then the client id alone.
+/// For a user, the named client id precedes the default client id, which precedes the user alone.
 final class QuotaRules {
     static final QuotaRules NONE = new QuotaRules(Map.of());
 
     private final Map<QuotaEntity, ? extends Map<QuotaKey, Double>> quotas;
     private final Map<InetAddress, Double> byAddress = new HashMap<>();
 
-    /// A bound, and who uses it together: all who have the same share.
+    /// A quota and the clients that share it. Equal scopes use the same [RateLimit].
     ///
-    /// @param who names and addresses that tell the sharers from others
+    /// @param who the [Clients] or the IP address that the quota is tracked for
     record Share(QuotaKey key, double perSecond, Object who) {}
 
-    /// Clients of one user that have one client id; null for any.
+    /// The clients with the given user and client id. A null component matches any value.
     private record Clients(@Nullable String user, @Nullable String clientId) {}
 
     QuotaRules(Map<QuotaEntity, ? extends Map<QuotaKey, Double>> quotas) {
@@ -65,7 +66,7 @@ final class QuotaRules {
         return rate == null ? null : new Share(key, rate, who);
     }
 
-    /// How many new connections an address may have.
+    /// Returns the `connection_creation_rate` of an IP address, or null if it has none.
     @Nullable Share find(InetAddress address) {
         var rate = byAddress.get(address);
         return rate == null

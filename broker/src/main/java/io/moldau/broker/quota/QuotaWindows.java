@@ -2,10 +2,10 @@ package io.moldau.broker.quota;
 
 import java.util.function.ToIntFunction;
 
-/// Over which time the rates are kept, as `quota.window.num` and `quota.window.size.seconds` have
-/// it: what a client does not use is saved for it during all windows but the present one.
+/// The sampling windows of quotas, from `quota.window.num` and `quota.window.size.seconds`. Unused
+/// quota accumulates as a burst allowance over all windows except the current one.
 ///
-/// @param mutationNum the same for changes of metadata
+/// @param mutationNum the number of windows for controller mutations
 public record QuotaWindows(int num, int sizeSeconds, int mutationNum, int mutationSizeSeconds) {
     private static final int MS = 1000;
 

@@ -3,13 +3,13 @@ package io.moldau.broker.quota;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bounds how much of something is used in a second; what was not used lately may be used on top.
+/// A token bucket that limits a rate per second and allows recently unused quota as a burst.
 ///
-/// A token bucket, whose whole state is the moment up to which the rate is used up: that lies in
-/// the future when too much was. Over any longer time the rate is kept exactly, however large the
-/// single uses are. Thread-safe, without a lock.
+/// Its only state is the time up to which the quota has been consumed, which is in the future while
+/// the limit is exceeded. The long-term rate is exact regardless of the size of individual amounts.
+/// Thread-safe and lock-free.
 public final class RateLimit {
-    /// What is owed beyond this is forgotten: no client is shut out for good.
+    /// Caps the throttle time, so that no client is throttled indefinitely.
     private static final long OWED_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
     private static final double NANOS_PER_SECOND = 1e9;
@@ -18,16 +18,16 @@ public final class RateLimit {
     private final long savedNanosMax;
     private final AtomicLong usedUpTo;
 
-    /// @param savedMsMax for how long the rate is saved up while it is not used
+    /// @param savedMsMax the longest time for which unused quota accumulates
     RateLimit(double perSecond, long savedMsMax, long nowNanos) {
         this.nanosEach = NANOS_PER_SECOND / perSecond;
         this.savedNanosMax = TimeUnit.MILLISECONDS.toNanos(savedMsMax);
         this.usedUpTo = new AtomicLong(nowNanos - savedNanosMax);
     }
 
-    /// Counts what was used, allowed or not.
+    /// Records usage, even if it exceeds the limit.
     ///
-    /// @return how many milliseconds without any use bring the rate back; 0 if it is kept
+    /// @return the throttle time in milliseconds, or 0 if the usage is within the limit
     long use(double amount, long nowNanos) {
         while (true) {
             long before = usedUpTo.get();
@@ -38,9 +38,9 @@ public final class RateLimit {
         }
     }
 
-    /// Counts the use only if nothing is owed.
+    /// Records usage only if the limit is not already exceeded.
     ///
-    /// @return 0 if it was counted, else how many milliseconds to wait
+    /// @return 0 if the usage was recorded; otherwise the throttle time in milliseconds
     long tryUse(double amount, long nowNanos) {
         while (true) {
             long before = usedUpTo.get();
@@ -53,12 +53,13 @@ public final class RateLimit {
         }
     }
 
-    /// For how many milliseconds nothing may be used.
+    /// Returns the remaining throttle time in milliseconds.
     long pauseMs(long nowNanos) {
         return owedMs(usedUpTo.get() - nowNanos);
     }
 
-    /// Returns the amount that may be used now without a pause; negative if the limit is exceeded.
+    /// Returns the amount that may be used now without throttling; negative if the limit is
+    /// exceeded.
     double available(long nowNanos) {
         return Math.min(nowNanos - usedUpTo.get(), savedNanosMax) / nanosEach;
     }
@@ -68,7 +69,7 @@ public final class RateLimit {
         return TimeUnit.MILLISECONDS.toNanos(ms) / nanosEach;
     }
 
-    /// Whether all is as if it had never been used.
+    /// Returns true if the bucket is full, which makes it equivalent to a new one.
     boolean isRested(long nowNanos) {
         return nowNanos - usedUpTo.get() >= savedNanosMax;
     }

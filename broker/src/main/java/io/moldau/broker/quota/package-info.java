@@ -1,12 +1,12 @@
-/// How much each client may use, and how long it has to pause when that was too much.
+/// Client quotas: which quota applies to a client, how much of it the client has used on this node,
+/// and the throttle time when it is exceeded.
 ///
-/// What lives here: which quota counts for whom, and how much of it is used up on this node. What
-/// it may touch: the metadata image, settings and the clock; nothing that waits or sends. Who calls
-/// it: `broker.net`, for every request and every new connection, and the handlers of fetches and
-/// topic changes.
+/// The classes use the metadata image, settings and the clock. They never block and do no I/O.
+/// `broker.net` calls them for every request and every new connection, and the handlers call them
+/// for fetches and topic mutations.
 ///
-/// Source: KIP-13, KIP-55 (users and client ids), KIP-124 (time of threads), KIP-219 (answer first,
-/// then pause), KIP-599 (changes of metadata), KIP-612 (connections).
+/// Source: KIP-13, KIP-55 (user and client id quotas), KIP-124 (request quotas), KIP-219 (respond
+/// first, then throttle), KIP-599 (controller mutation quotas), KIP-612 (connection creation rate).
 @NullMarked
 package io.moldau.broker.quota;
 

@@ -1,10 +1,10 @@
 package io.moldau.broker.security;
 
-/// For how long a certificate of this node is accepted.
+/// The remaining validity of one of this node's certificates.
 ///
-/// @param port the listener that shows it, or [#BETWEEN_NODES]
-/// @param daysLeft whole days; negative once it has ended
+/// @param port the listener that presents the certificate, or [#BETWEEN_NODES]
+/// @param daysLeft whole days until the certificate expires; negative once it has expired
 public record CertificateTerm(String port, long daysLeft) {
-    /// The port that only other nodes come to, by the name of its setting.
+    /// Identifies the port between nodes by the name of its setting.
     public static final String BETWEEN_NODES = "cluster.listen";
 }

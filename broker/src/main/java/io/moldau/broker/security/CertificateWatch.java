@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificates of this node: looks once a second whether their files have changed, and says in
-/// time that one ends. The files' times are enough, and work where the kernel tells of no changes:
-/// on network disks and in containers.
+/// Checks this node's certificate files for changes once a second, and warns before a certificate
+/// expires. It polls modification times, which also works where file change notifications do not:
+/// on network file systems and in containers.
 public final class CertificateWatch implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(CertificateWatch.class);
     private static final long LOOK_MS = 1_000;
@@ -33,7 +33,7 @@ public final class CertificateWatch implements AutoCloseable {
         this.betweenNodes = betweenNodes;
     }
 
-    /// @param nodesCertificate the PEM file that the port between nodes was opened with, if any
+    /// @param nodesCertificate the PEM file of the port between nodes, if it has one
     public static CertificateWatch start(
             Collection<LiveSecurity> listeners, Optional<Path> nodesCertificate, Clock clock) {
         var watch =
@@ -46,26 +46,26 @@ public final class CertificateWatch implements AutoCloseable {
         return watch;
     }
 
-    /// Has the listeners go by other settings in a moment. Their files are read for that, so the
-    /// caller does not wait.
+    /// Applies a changed configuration to the listeners. This reads files, so it runs
+    /// asynchronously on the watcher's thread.
     public void take(BrokerConfig changed) {
         thread.execute(() ->
                 Tasks.runSafely(
                         () -> listeners.forEach(listener -> listener.take(changed)),
                         LOGGER,
-                        "change of settings failed"));
+                        "failed to reconfigure listener security"));
     }
 
     private void follow(Runnable look) {
         var _ =
                 thread.scheduleWithFixedDelay(
-                        () -> Tasks.runSafely(look, LOGGER, "look at files failed"),
+                        () -> Tasks.runSafely(look, LOGGER, "failed to check certificate files"),
                         LOOK_MS,
                         LOOK_MS,
                         TimeUnit.MILLISECONDS);
     }
 
-    /// For how long each of them holds.
+    /// Returns the remaining validity of each certificate.
     public List<CertificateTerm> terms() {
         return Stream.concat(
                         listeners.stream()

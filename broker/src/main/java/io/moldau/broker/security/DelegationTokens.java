@@ -20,9 +20,11 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.jspecify.annotations.Nullable;
 
-/// Delegation tokens: logins with SCRAM whose name is a token's id and whose password is its key.
+/// Delegation token credentials. A client authenticates with SCRAM, using the token id as the user
+/// name and the token's HMAC as the password.
 ///
-/// The cluster keeps no keys. Each node makes them of the id and a secret that all nodes have.
+/// The HMACs are not stored. Each node derives them from the token id and a secret that all nodes
+/// share.
 ///
 /// Source: KIP-48.
 public final class DelegationTokens {
@@ -33,14 +35,15 @@ public final class DelegationTokens {
     private final Supplier<ClusterImage> image;
     private final Clock clock;
 
-    /// By mechanism. To salt a key takes milliseconds; it is forgotten with its token.
+    /// Caches SCRAM credentials by token and mechanism, because deriving one takes milliseconds. An
+    /// entry is garbage collected with its token.
     private final Map<TokenImage, Map<String, ScramCredential>> salted =
             Collections.synchronizedMap(new WeakHashMap<>());
 
-    /// Somebody who comes with a token.
+    /// A valid token and its SCRAM credential.
     record Login(TokenImage token, ScramCredential credential) {}
 
-    /// @param secret empty where tokens are not served
+    /// @param secret the value of `delegation.token.secret.key`; empty if tokens are disabled
     public DelegationTokens(Optional<String> secret, Supplier<ClusterImage> image, Clock clock) {
         this.secret =
                 secret.map(text -> new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), HMAC));
@@ -48,7 +51,7 @@ public final class DelegationTokens {
         this.clock = clock;
     }
 
-    /// Nobody comes with a token.
+    /// Returns an instance with delegation tokens disabled.
     public static DelegationTokens none() {
         return new DelegationTokens(Optional.empty(), ClusterImage::empty, Clock.system());
     }
@@ -57,18 +60,18 @@ public final class DelegationTokens {
         return secret.isPresent();
     }
 
-    /// The key of a token, which its owner is told once.
+    /// Computes the HMAC of a token, which is the client's password.
     public byte[] key(String tokenId) {
         try {
             var mac = Mac.getInstance(HMAC);
             mac.init(secret.orElseThrow());
             return mac.doFinal(tokenId.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("Java has " + HMAC, impossible);
+            throw new IllegalStateException("failed to initialize " + HMAC, impossible);
         }
     }
 
-    /// The token that has this key, even if it has expired.
+    /// Returns the token with this HMAC, even if it has expired, or null if there is none.
     public @Nullable TokenImage withKey(byte[] key) {
         return image.get().tokens().values().stream()
                 .filter(token -> MessageDigest.isEqual(key(token.id()), key))
@@ -76,14 +79,14 @@ public final class DelegationTokens {
                 .orElse(null);
     }
 
-    /// @throws TokenRefusal nobody comes in by it
+    /// @throws TokenRefusal if tokens are disabled, or the token is unknown or has expired
     Login login(String mechanism, String tokenId) throws TokenRefusal {
         if (!areServed()) {
-            throw new TokenRefusal("this node has no delegation.token.secret.key");
+            throw new TokenRefusal("delegation.token.secret.key is not set on this node");
         }
         var token = image.get().tokens().get(tokenId);
         if (token == null || token.hasExpired(clock.wallMs())) {
-            throw new TokenRefusal("there is no such token, or it has expired");
+            throw new TokenRefusal("the delegation token is unknown or has expired");
         }
         return new Login(token, credential(mechanism, token));
     }
@@ -93,7 +96,7 @@ public final class DelegationTokens {
             return new ScramFormatter(ScramMechanism.forMechanismName(mechanism))
                     .generateCredential(password, ITERATIONS);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("Java has every algorithm of SCRAM", impossible);
+            throw new IllegalStateException("the JDK does not provide an algorithm that SCRAM requires", impossible);
         }
     }
 

@@ -18,11 +18,11 @@ import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// GSSAPI: clients bring tickets of a key distribution centre, and the JDK opens them with the key
-/// in this node's keytab.
+/// The GSSAPI mechanism. Clients present service tickets from a key distribution center (KDC), and
+/// the JDK decrypts them with the key in this node's keytab.
 ///
-/// The node never asks the centre itself, so it starts without it, and has no ticket that could run
-/// out. A keytab that changes is read anew.
+/// The node never contacts the KDC, so it can start while the KDC is unavailable and has no ticket
+/// to renew. A changed keytab is reloaded.
 ///
 /// Source: RFC 4752, KIP-12.
 final class Kerberos {
@@ -34,17 +34,18 @@ final class Kerberos {
 
     private Kerberos() {}
 
-    /// Whether JAAS has an entry for this node's principal. A file may be about other mechanisms.
+    /// Returns true if the JAAS configuration has an entry for this node's principal. A JAAS file
+    /// may contain only entries for other mechanisms.
     static boolean isConfigured(MechanismConfig config) {
         return !JaasEntries.withoutKafkaModules(config.jaas()).isEmpty();
     }
 
-    /// The entries with which the node logs in to accept tickets.
+    /// Returns the JAAS entries with which the node logs in as an acceptor.
     static List<AppConfigurationEntry> acceptorEntries(List<AppConfigurationEntry> entries) {
         return JaasEntries.withoutKafkaModules(entries).stream().map(Kerberos::accepting).toList();
     }
 
-    /// @param node the subject of the login with [#acceptorEntries]
+    /// @param node the subject that results from the JAAS login with [#acceptorEntries]
     /// @throws InvalidSettingException if the node has no key
     static ServerMechanism.Servers servers(
             MechanismConfig config, Subject node, CallbackHandler handler) {
@@ -52,17 +53,18 @@ final class Kerberos {
         var service = (String) config.configs().getOrDefault(SERVICE, "kafka");
         tellOtherService(listener, node, service);
         try {
-            // Only this looks for the key.
+            // The JDK looks up the key only when a server is created.
             server(service, node, handler).dispose();
         } catch (SaslException | CompletionException unfit) {
             throw new InvalidSettingException(
-                    "Listener %s cannot offer GSSAPI: %s; see its gssapi.sasl.jaas.config."
+                    "Listener %s cannot enable GSSAPI: %s; check its gssapi.sasl.jaas.config."
                             .formatted(listener, Reason.atTheRootOf(unfit).getMessage()));
         }
         return _ -> server(service, node, handler);
     }
 
-    /// Clients would ask the centre for a ticket that this node cannot open, or that nobody has.
+    /// With a different service name, clients request a ticket that the KDC cannot issue or that
+    /// this node cannot decrypt.
     private static void tellOtherService(String listener, Subject node, String service) {
         for (var principal : node.getPrincipals(KerberosPrincipal.class)) {
             if (!principal.getName().startsWith(service + "/")) {
@@ -70,12 +72,13 @@ final class Kerberos {
                         .addKeyValue("listener", listener)
                         .addKeyValue("principal", principal)
                         .addKeyValue(SERVICE, service)
-                        .log("clients that ask for this service do not find this node");
+                        .log("Kerberos principal does not match the service name; clients that use this service name cannot authenticate");
             }
         }
     }
 
-    /// Kafka's brokers log in to each other with the same lines, and need tickets for that.
+    /// Makes an entry acceptor-only. Kafka's brokers use the same entry to authenticate to each
+    /// other, so it is usually configured to obtain tickets.
     private static AppConfigurationEntry accepting(AppConfigurationEntry entry) {
         if (!entry.getLoginModuleName().equals(MODULE)) {
             return entry;
@@ -88,7 +91,8 @@ final class Kerberos {
         return new AppConfigurationEntry(MODULE, entry.getControlFlag(), options);
     }
 
-    /// Bound to no host's name: what counts is whose key the node has, and no name is looked up.
+    /// Creates a server that is not bound to a host name. It accepts tickets for any principal
+    /// whose key the node has, and needs no DNS lookup.
     private static SaslServer server(String service, Subject node, CallbackHandler handler)
             throws SaslException {
         var server =
@@ -96,12 +100,12 @@ final class Kerberos {
                         node,
                         () -> Sasl.createSaslServer(MECHANISM, service, null, Map.of(), handler));
         if (server == null) {
-            throw new SaslException("this Java has no GSSAPI");
+            throw new SaslException("this Java runtime does not support GSSAPI");
         }
         return server;
     }
 
-    /// Nobody acts for somebody else: who has the ticket is who comes in.
+    /// Ignores the requested authorization id, so a client cannot act as another principal.
     static void authorize(Callback[] callbacks) {
         for (var callback : callbacks) {
             if (callback instanceof AuthorizeCallback asked) {
@@ -111,9 +115,9 @@ final class Kerberos {
         }
     }
 
-    /// How a user's name is made of a principal.
+    /// Returns the mapping from Kerberos principals to user names.
     ///
-    /// @throws InvalidSettingException the rules cannot be read
+    /// @throws InvalidSettingException if the rules cannot be parsed
     static KerberosShortNamer names(Map<String, Object> settings) {
         var rules = settings.get("sasl.kerberos.principal.to.local.rules");
         try {
@@ -121,12 +125,12 @@ final class Kerberos {
                     ownRealm(), ((List<?>) rules).stream().map(String.class::cast).toList());
         } catch (IllegalArgumentException unreadable) {
             throw new InvalidSettingException(
-                    "sasl.kerberos.principal.to.local.rules cannot be %s: %s."
+                    "Invalid value %s for sasl.kerberos.principal.to.local.rules: %s."
                             .formatted(rules, unreadable.getMessage()));
         }
     }
 
-    /// As `krb5.conf` has it.
+    /// Returns the default realm from `krb5.conf`, or an empty string if there is none.
     private static String ownRealm() {
         try {
             return new KerberosPrincipal("any").getRealm();

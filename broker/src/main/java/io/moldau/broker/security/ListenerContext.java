@@ -18,7 +18,7 @@ import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuild
 import org.apache.kafka.common.security.oauthbearer.JwtValidator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
 
-/// The configuration of one listener at one moment, with the classes that it names loaded.
+/// A snapshot of one listener's configuration, with the plug-in classes that it names loaded.
 final class ListenerContext {
     static final String SERVER_HANDLER = "sasl.server.callback.handler.class";
     static final String LOGIN = "sasl.login.class";
@@ -131,7 +131,7 @@ final class ListenerContext {
         return settings.get(SecurityProviders.SETTING) instanceof String names && !names.isBlank();
     }
 
-    /// Threads for one plug-in of this listener.
+    /// Creates the executor for one plug-in of this listener.
     PluginCalls newCalls() {
         return new PluginCalls(
                 plugins.loader(), (Long) settings.get("authentication.plugin.timeout.ms"));

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// SASL on one listener: its mechanisms, its principals and its limits.
+/// The SASL configuration of one listener: its mechanisms, principal builder and limits.
 ///
-/// @param settings by Kafka's names, typed as Kafka types them
+/// @param settings the security settings, with Kafka's names and value types
 record ListenerSasl(
         List<ServerMechanism> mechanisms, Principals principals, Map<String, Object> settings) {
     List<String> names() {

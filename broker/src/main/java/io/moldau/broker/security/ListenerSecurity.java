@@ -20,7 +20,7 @@ import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How one listener encrypts and authenticates its connections, under one configuration.
+/// The encryption and authentication of one listener's connections, under one configuration.
 public final class ListenerSecurity {
     private static final Logger LOGGER = LoggerFactory.getLogger(ListenerSecurity.class);
 
@@ -113,8 +113,8 @@ public final class ListenerSecurity {
     /// JAAS entries, loads the classes of plug-ins and installs security providers, but configures
     /// no other plug-in and does not fetch signing keys.
     ///
-    /// @return the SASL mechanisms that the listener offers; OAUTHBEARER is followed by `(unsigned
-    ///   tokens)` where these are accepted
+    /// @return the enabled SASL mechanisms; OAUTHBEARER is followed by `(unsigned tokens)` where
+    ///     these are accepted
     /// @throws InvalidSettingException if the broker would not start
     public static List<String> validate(ListenerSpec spec, BrokerConfig config) {
         var context = new ListenerContext(spec, config);
@@ -153,7 +153,7 @@ public final class ListenerSecurity {
             LOGGER.atInfo()
                     .addKeyValue("listener", spec.name())
                     .addKeyValue("offered", sasl.names())
-                    .log("no GSSAPI: gssapi.sasl.jaas.config names no principal of this node");
+                    .log("GSSAPI is disabled: gssapi.sasl.jaas.config defines no principal for this node");
         }
     }
 
@@ -194,7 +194,7 @@ public final class ListenerSecurity {
         return sasl.map(asked -> Math.min(served, asked.requestBytesMax())).orElse(served);
     }
 
-    /// The SASL state of a new connection; empty on a listener without SASL.
+    /// Creates the SASL authenticator of a new connection; empty on a listener without SASL.
     ///
     /// @param local the address that the client connected to
     /// @param onKnown called after each successful authentication

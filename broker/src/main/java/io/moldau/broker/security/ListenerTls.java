@@ -43,7 +43,7 @@ public final class ListenerTls implements AutoCloseable {
     private final ListenerContext listener;
     private final PluginCalls calls;
     private final Clock clock;
-    private final TermAlarm alarm = new TermAlarm("replace its file");
+    private final TermAlarm alarm = new TermAlarm("replace the listener's key store file");
     private Map<Path, FileTime> seen;
     private boolean invalid;
     private boolean closed;
@@ -58,7 +58,7 @@ public final class ListenerTls implements AutoCloseable {
                 && Stream.of("ssl.keystore.location", "ssl.keystore.key")
                         .noneMatch(listener.settings()::containsKey)) {
             throw new InvalidSettingException(
-                    "Listener %s speaks TLS and has no certificate: set ssl.keystore.location."
+                    "Listener %s uses TLS but has no certificate: set ssl.keystore.location."
                             .formatted(listener.name()));
         }
         seen = fileTimes();
@@ -79,7 +79,7 @@ public final class ListenerTls implements AutoCloseable {
         var files = FILES.stream().filter(listener.settings()::containsKey).map(this::describe);
         var sources = String.join(" and ", files.toList());
         return calls.configure(
-                "Listener %s cannot speak TLS%s"
+                "Listener %s cannot enable TLS%s"
                         .formatted(
                                 listener.name(),
                                 sources.isEmpty() ? "" : ": failed to load " + sources),
@@ -144,7 +144,8 @@ public final class ListenerTls implements AutoCloseable {
         return settings;
     }
 
-    /// Why a dynamic change must not replace these certificates with those of `next`.
+    /// Returns why a dynamic change must not replace these certificates with those of `next`; empty
+    /// if the change is allowed.
     Optional<String> rejectionOf(ListenerTls next) {
         return CertificateChanges.rejection(
                         loaded.certificates(), next.loaded.certificates(), this::isTrue)
@@ -165,13 +166,15 @@ public final class ListenerTls implements AutoCloseable {
                 || !listener.options().staticOriginals().containsKey(listener.keyOf(setting));
     }
 
-    /// Reloads the files if they have changed. Must not run on a network thread.
+    /// Reloads the files if they have changed, and warns if a certificate is about to expire. Must
+    /// not run on a network thread.
     void lookAgain() {
         reloadIfChanged();
         term().ifPresent(alarm::look);
     }
 
-    /// Empty if a plug-in does not expose its certificates.
+    /// Returns the validity of the certificate that expires first; empty if a plug-in does not
+    /// expose its certificates.
     Optional<CertificateTerm> term() {
         return loaded.certificates().stream()
                 .map(certificate -> certificate.getNotAfter().toInstant().toEpochMilli())
@@ -193,7 +196,7 @@ public final class ListenerTls implements AutoCloseable {
             LOGGER.atInfo()
                     .addKeyValue("listener", listener.name())
                     .addKeyValue("files", now.keySet())
-                    .log("new certificates serve from now on");
+                    .log("reloaded certificates");
         } catch (InvalidSettingException failure) {
             // A partly written file may have the same modification time once it is complete.
             invalid = true;
@@ -202,7 +205,7 @@ public final class ListenerTls implements AutoCloseable {
                         .addKeyValue("listener", listener.name())
                         .addKeyValue("reason", failure.getMessage())
                         .log(
-                                "changed certificates cannot be used, those from before go on serving");
+                                "failed to reload certificates; keeping the previous ones");
             }
         }
     }
@@ -219,7 +222,7 @@ public final class ListenerTls implements AutoCloseable {
         return next;
     }
 
-    /// @return the one that is not used from now on
+    /// @return the instance that is no longer in use
     private synchronized Loaded replaceWith(Loaded next) {
         if (closed) {
             return next;
@@ -238,7 +241,7 @@ public final class ListenerTls implements AutoCloseable {
                     var path = Path.of(file);
                     times.put(path, Files.getLastModifiedTime(path));
                 } catch (IOException gone) {
-                    LOGGER.atDebug().setCause(gone).log("certificate file is not there");
+                    LOGGER.atDebug().setCause(gone).log("certificate file is missing");
                 }
             }
         }

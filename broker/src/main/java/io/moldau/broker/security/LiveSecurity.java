@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What one listener asks of new clients, by the settings that hold at the moment. Who is connected
-/// stays so until it has to log in again.
+/// The current [ListenerSecurity] of one listener, which is replaced when the configuration
+/// changes. A change applies to new connections, and to existing ones when they re-authenticate.
 public final class LiveSecurity implements Supplier<ListenerSecurity>, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LiveSecurity.class);
 
@@ -22,14 +22,15 @@ public final class LiveSecurity implements Supplier<ListenerSecurity>, AutoClose
     private final Clock clock;
     private volatile @Nullable Made serving;
 
-    /// Made to see whether it can be, and perhaps taken next.
+    /// The instance that was created to validate a configuration. It is reused if that
+    /// configuration is applied next.
     private @Nullable Made tried;
 
     private boolean closed;
 
     private record Made(Map<String, Object> settings, ListenerSecurity security) {}
 
-    /// @param users those of SCRAM that the cluster keeps
+    /// @param users the cluster's SCRAM users
     public LiveSecurity(
             ListenerSpec listener, ScramUsers users, DelegationTokens tokens, Clock clock) {
         this.listener = listener;
@@ -42,17 +43,17 @@ public final class LiveSecurity implements Supplier<ListenerSecurity>, AutoClose
     public ListenerSecurity get() {
         var now = serving;
         if (now == null) {
-            throw new IllegalStateException("nobody has said what " + listener.name() + " asks");
+            throw new IllegalStateException("listener " + listener.name() + " has not been configured");
         }
         return now.security();
     }
 
-    /// The certificates that new clients are shown, if any.
+    /// Returns the TLS configuration for new connections, if the listener has one.
     Optional<ListenerTls> tls() {
         return Optional.ofNullable(serving).flatMap(now -> now.security().tls());
     }
 
-    /// Why nobody could come in with these settings; empty if somebody can.
+    /// Returns why the listener cannot use this configuration; empty if it can.
     public synchronized Optional<String> refusal(BrokerConfig config) {
         try {
             var next = made(config).security().tls();
@@ -62,10 +63,10 @@ public final class LiveSecurity implements Supplier<ListenerSecurity>, AutoClose
         }
     }
 
-    /// Goes by these settings from now on. Where nobody could come in with them, those from before
-    /// go on holding, and the log says why.
+    /// Applies the configuration. If it is invalid, the error is logged and the previous
+    /// configuration stays in effect.
     ///
-    /// @throws InvalidSettingException there are none from before
+    /// @throws InvalidSettingException if the configuration is invalid and there is no previous one
     public synchronized void take(BrokerConfig config) {
         if (closed) {
             return;
@@ -81,7 +82,7 @@ public final class LiveSecurity implements Supplier<ListenerSecurity>, AutoClose
                 before.security().closeExcept(next.security());
                 LOGGER.atInfo()
                         .addKeyValue("listener", listener.name())
-                        .log("changed settings hold for new connections");
+                        .log("applied changed security settings to new connections");
             }
         } catch (InvalidSettingException unfit) {
             if (before == null) {
@@ -90,7 +91,7 @@ public final class LiveSecurity implements Supplier<ListenerSecurity>, AutoClose
             LOGGER.atError()
                     .addKeyValue("listener", listener.name())
                     .addKeyValue("reason", unfit.getMessage())
-                    .log("changed settings cannot be used, those from before go on holding");
+                    .log("failed to apply changed security settings; keeping the previous ones");
         }
     }
 

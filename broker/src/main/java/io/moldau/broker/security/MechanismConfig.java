@@ -21,7 +21,7 @@ record MechanismConfig(ListenerContext listener, String name, List<AppConfigurat
     private static final Set<Class<?>> DEFAULT_HANDLERS =
             Set.of(PlainServerCallbackHandler.class, ScramServerCallbackHandler.class);
 
-    /// The mechanisms that the listener offers, in order.
+    /// Returns the listener's enabled mechanisms, in order.
     ///
     /// @throws InvalidSettingException if one of them is misconfigured
     static List<MechanismConfig> enabled(ListenerContext listener) {
@@ -52,11 +52,11 @@ record MechanismConfig(ListenerContext listener, String name, List<AppConfigurat
             OAuthTokens.validate(this);
         } else if (name.equals(PLAIN) && jaas.isEmpty() && handlerClass().isEmpty()) {
             throw new InvalidSettingException(
-                    "Listener %s offers PLAIN and has no users: set %s."
+                    "Listener %s enables PLAIN but has no users: set %s."
                             .formatted(listener.name(), key(JaasEntries.SETTING)));
         } else if (!isBuiltIn() && jaas.isEmpty()) {
             throw new InvalidSettingException(
-                    "sasl.enabled.mechanisms cannot hold %s: the built-in mechanisms are SCRAM-SHA-256, SCRAM-SHA-512, PLAIN, OAUTHBEARER and GSSAPI, and any other needs its login module in %s."
+                    "sasl.enabled.mechanisms cannot contain %s: the built-in mechanisms are SCRAM-SHA-256, SCRAM-SHA-512, PLAIN, OAUTHBEARER and GSSAPI, and any other needs its login module in %s."
                             .formatted(name, key(JaasEntries.SETTING)));
         }
     }

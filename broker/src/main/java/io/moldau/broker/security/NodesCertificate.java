@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// For how long the certificate holds that this node shows to the others.
+/// Tracks the expiry of the certificate that this node presents to other nodes.
 final class NodesCertificate {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodesCertificate.class);
 
@@ -27,7 +27,7 @@ final class NodesCertificate {
         this.clock = clock;
     }
 
-    /// @return empty for a file that cannot be read: whoever opens the port says why
+    /// @return empty if the file cannot be read; that error is reported when the port is opened
     static Optional<NodesCertificate> read(Path file, Clock clock) {
         return endMs(file).map(endMs -> new NodesCertificate(file, endMs, clock));
     }
@@ -37,7 +37,7 @@ final class NodesCertificate {
             var first = CertificateFactory.getInstance("X.509").generateCertificate(in);
             return Optional.of(((X509Certificate) first).getNotAfter().toInstant().toEpochMilli());
         } catch (IOException | CertificateException unreadable) {
-            LOGGER.atDebug().setCause(unreadable).log("the nodes' certificate cannot be read");
+            LOGGER.atDebug().setCause(unreadable).log("failed to read cluster.tls.certificate");
             return Optional.empty();
         }
     }
@@ -47,7 +47,8 @@ final class NodesCertificate {
         return new CertificateTerm(CertificateTerm.BETWEEN_NODES, daysLeft);
     }
 
-    /// The file may be another one by now; where it is half written, the end from before counts.
+    /// Reads the file again, because it may have been replaced. If it is only partially written,
+    /// the previous expiry time is kept.
     void lookAgain() {
         endMs(file).ifPresent(end -> endMs = end);
         alarm.look(term());

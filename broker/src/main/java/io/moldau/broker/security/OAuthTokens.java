@@ -40,7 +40,7 @@ final class OAuthTokens {
                             .formatted(Pattern.quote(JWKS_URL), Pattern.quote(SERVER_HANDLER)),
                     Pattern.CASE_INSENSITIVE);
 
-    /// The JAAS options with which Strimzi's handler is told where to validate tokens.
+    /// The JAAS options that configure the validation endpoint of Strimzi's handler.
     private static final List<String> VALIDATION_OPTIONS =
             List.of("oauth.jwks.endpoint.uri", "oauth.introspection.endpoint.uri");
 
@@ -85,7 +85,8 @@ final class OAuthTokens {
                 .filter(type -> type != OAuthBearerUnsecuredValidatorCallbackHandler.class);
     }
 
-    /// An empty value counts as set: it is more likely an unset variable than a wish for no checks.
+    /// An empty value counts as set: it is more likely an unset variable than an attempt to disable
+    /// validation.
     private static Optional<String> jwksUrl(MechanismConfig config) {
         return Optional.ofNullable((String) config.configs().get(JWKS_URL));
     }
@@ -116,7 +117,7 @@ final class OAuthTokens {
     private static void requireUnsecuredLogin(MechanismConfig config) {
         if (config.jaas().size() != 1 || !canLogIn(config)) {
             throw new InvalidSettingException(
-                    "Listener %s offers OAUTHBEARER and cannot validate tokens: set %s. To accept unsigned tokens in a test, set %s to org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"admin\";"
+                    "Listener %s enables OAUTHBEARER but cannot validate tokens: set %s. To accept unsigned tokens in a test, set %s to org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"admin\";"
                             .formatted(
                                     config.listener().name(),
                                     config.key(JWKS_URL),

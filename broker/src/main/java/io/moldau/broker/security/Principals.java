@@ -72,7 +72,7 @@ final class Principals {
                     shortNames, SslPrincipalMapper.fromRules(rules));
         } catch (IllegalArgumentException invalid) {
             throw new InvalidSettingException(
-                    "ssl.principal.mapping.rules cannot be %s: %s."
+                    "Invalid value %s for ssl.principal.mapping.rules: %s."
                             .formatted(rules, invalid.getMessage()));
         }
     }

@@ -88,7 +88,7 @@ final class SaslExchange {
         var principal = principals.build(contexts.apply(completed));
         if (previous.isPresent() && !previous.get().equals(principal)) {
             throw new SaslAuthenticationException(
-                    "A connection belongs to one user: %s cannot become %s."
+                    "Cannot change the principal from %s to %s during re-authentication."
                             .formatted(previous.get(), principal));
         }
         var expiryMs =

@@ -21,18 +21,19 @@ import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
-/// One client's way in on a listener with SASL: it chooses a mechanism, proves by it who it is, and
-/// is served until it has to prove it again.
+/// The SASL state of one connection. The client selects a mechanism and authenticates, and its
+/// requests are then accepted until the session expires and it must re-authenticate.
 ///
-/// Belongs to the connection's event loop.
+/// Runs on the connection's event loop.
 ///
-/// Source: KIP-43, KIP-152 (tokens in requests), KIP-368 (again after a while).
+/// Source: KIP-43, KIP-152 (SaslAuthenticate requests), KIP-368 (re-authentication).
 public final class SaslLogin {
-    /// Where a client stands, and what it may ask there beside ApiVersions.
+    /// The authentication state, which determines the APIs that are accepted in addition to
+    /// ApiVersions.
     private sealed interface State {
         boolean admits(ApiKeys key, long nowNanos);
 
-        /// It has said nothing yet.
+        /// The client has not selected a mechanism yet.
         record Stranger() implements State {
             @Override
             public boolean admits(ApiKeys key, long nowNanos) {
@@ -40,9 +41,10 @@ public final class SaslLogin {
             }
         }
 
-        /// Its tokens are being checked.
+        /// The SASL exchange is in progress.
         ///
-        /// @param bare whether they come without a request around them
+        /// @param bare whether the tokens are sent without a SaslAuthenticate request, as after
+        ///     SaslHandshake v0
         record Proving(SaslExchange exchange, boolean bare) implements State {
             @Override
             public boolean admits(ApiKeys key, long nowNanos) {
@@ -50,7 +52,8 @@ public final class SaslLogin {
             }
         }
 
-        /// @param endNanos when it has to prove itself again, if ever
+        /// @param endNanos the time by which the client must re-authenticate; empty if the session
+        ///     does not expire
         record Known(KafkaPrincipal principal, String mechanism, Optional<Long> endNanos)
                 implements State {
             @Override
@@ -69,23 +72,24 @@ public final class SaslLogin {
         }
     }
 
-    /// What became of a token.
+    /// The result of evaluating a SASL token.
     public sealed interface Reply {
-        /// @param bytes null where the mechanism has nothing more to say
-        /// @param sessionMs for how long the client need not come back; 0 for ever, or while there
-        ///   is more to prove
-        @SuppressWarnings("ArrayRecordComponent") // Nobody compares tokens.
+        /// @param bytes the token for the client; null if the mechanism has none to send
+        /// @param sessionMs the session lifetime; 0 if the session does not expire or the exchange
+        ///     is not complete
+        @SuppressWarnings("ArrayRecordComponent") // Tokens are never compared.
         record Token(byte @Nullable [] bytes, long sessionMs) implements Reply {}
 
-        /// The connection is to be closed.
+        /// Authentication failed, and the connection must be closed.
         ///
-        /// @param message for the client
-        /// @param reason for the operator, who may know more
+        /// @param message the error message for the client
+        /// @param reason the cause for the log, which may contain details that the client must not
+        ///     see
         record Refused(Errors error, String message, String reason) implements Reply {}
     }
 
     private static final String NOT_BEGUN =
-            "There is no login under way: SaslHandshake begins one.";
+            "No SASL exchange is in progress: send SaslHandshake first.";
 
     private final Supplier<ListenerSasl> listener;
     private final InetAddress local;
@@ -95,7 +99,8 @@ public final class SaslLogin {
     private Optional<SSLSession> session = Optional.empty();
     private State state = new State.Stranger();
 
-    /// @param listener as it is at the moment: who has to come again may not be let in any more
+    /// @param listener supplies the current SASL configuration, so that re-authentication fails for
+    ///     credentials that have been removed
     SaslLogin(
             Supplier<ListenerSasl> listener,
             InetAddress local,
@@ -114,12 +119,13 @@ public final class SaslLogin {
         session = Optional.of(established);
     }
 
-    /// Whether a request of this kind is listened to now.
+    /// Returns true if a request with this API key is accepted in the current state.
     public boolean admits(ApiKeys key) {
         return key == ApiKeys.API_VERSIONS || state.admits(key, clock.monotonicNanos());
     }
 
-    /// Whether the next frame is a token and nothing else, as older clients send it.
+    /// Returns true if the next frame is a raw SASL token without a request header, as older
+    /// clients send it.
     public boolean expectsBareToken() {
         return state instanceof State.Proving proving && proving.bare();
     }
@@ -132,8 +138,10 @@ public final class SaslLogin {
         return listener.get().refusalDelayMs();
     }
 
-    /// @param bare whether the tokens will come without a request around them
-    /// @return an error other than NONE: the connection is to be closed
+    /// Starts an exchange with the mechanism of a SaslHandshake request.
+    ///
+    /// @param bare whether the tokens will be sent without a SaslAuthenticate request
+    /// @return NONE, or an error after which the connection must be closed
     public Errors choose(String mechanism, boolean bare) {
         var before =
                 state instanceof State.Known known

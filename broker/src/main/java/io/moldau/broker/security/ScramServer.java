@@ -15,12 +15,13 @@ import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFina
 import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFirstMessage;
 import org.jspecify.annotations.Nullable;
 
-/// The server's side of one login with SCRAM, on Kafka's messages and formulas.
+/// The server side of one SCRAM exchange, built on Kafka's message classes and `ScramFormatter`.
 ///
-/// Kafka's own server is stricter than clients are: librdkafka puts its nonce before the agreed one
-/// once more until 2.6.1, and so do kcat and the Python client of Debian and Ubuntu. The agreed
-/// nonce, our fresh part included, still has to be there, and the proof covers every byte as it was
-/// sent; Kafka 3.9 accepts the same.
+/// Kafka's own server rejects some clients in use: until 2.6.1, librdkafka prepends its client
+/// nonce to the combined nonce a second time, which affects kcat and the Python client in Debian
+/// and Ubuntu. This server accepts that, as Kafka 3.9 does. The nonce must still end with the
+/// combined nonce, including the server's random part, and the proof covers every byte as it was
+/// sent.
 ///
 /// Source: RFC 5802 §3 and §5.1.
 final class ScramServer implements SaslServer {
@@ -34,10 +35,10 @@ final class ScramServer implements SaslServer {
     private @Nullable Challenge challenge;
     private boolean complete;
 
-    /// What the client was asked to prove.
+    /// The state of the exchange after the server-first message.
     ///
-    /// @param token null for a user, who has the name
-    /// @param text as it was sent
+    /// @param token the delegation token; null if the client authenticates as a user
+    /// @param text the server-first message as it was sent
     private record Challenge(
             ClientFirstMessage asked,
             String name,
@@ -53,7 +54,7 @@ final class ScramServer implements SaslServer {
         try {
             this.formatter = new ScramFormatter(mechanism);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("Java has every algorithm of SCRAM", impossible);
+            throw new IllegalStateException("the JDK does not provide an algorithm that SCRAM requires", impossible);
         }
     }
 
@@ -71,7 +72,7 @@ final class ScramServer implements SaslServer {
     private Challenge challenge(ClientFirstMessage asked) throws SaslException {
         var user = ScramFormatter.username(asked.saslName());
         if (!asked.authorizationId().isEmpty() && !asked.authorizationId().equals(user)) {
-            throw new SaslException("nobody can act for somebody else");
+            throw new SaslException("the authorization id does not match the user name");
         }
         var login =
                 asked.extensions().tokenAuthenticated()
@@ -90,12 +91,12 @@ final class ScramServer implements SaslServer {
                 asked, user, login == null ? null : login.token(), credential, nonce, text);
     }
 
-    /// Checks the client's proof.
+    /// Verifies the client's proof.
     ///
-    /// @return our own: only who has the user's credential can make it
+    /// @return the server signature, which proves that the server has the user's credential
     private byte[] signature(Challenge asked, ClientFinalMessage answer) throws SaslException {
         if (!answer.nonce().endsWith(asked.nonce())) {
-            throw new SaslException("another login's nonce");
+            throw new SaslException("the nonce does not match this exchange");
         }
         var said =
                 ScramFormatter.toBytes(
@@ -112,12 +113,11 @@ final class ScramServer implements SaslServer {
                 throw asked.token() == null
                         ? new SaslException("wrong password")
                         : new TokenRefusal(
-                                "the token's key is another one here: is delegation.token.secret.key"
-                                        + " the same on every node?");
+                                "the delegation token HMAC does not match; check that delegation.token.secret.key is the same on every node");
             }
             return formatter.hmac(credential.serverKey(), said);
         } catch (InvalidKeyException damaged) {
-            throw new SaslException("unusable credential", damaged);
+            throw new SaslException("the stored credential is invalid", damaged);
         }
     }
 
@@ -133,13 +133,13 @@ final class ScramServer implements SaslServer {
     @Override
     public String getAuthorizationID() {
         if (!complete) {
-            throw new IllegalStateException("nobody is known yet");
+            throw new IllegalStateException("authentication is not complete");
         }
         var token = token();
         return token == null ? challenge.name() : token.owner().getName();
     }
 
-    /// The token that the client came with; null for a user with a password.
+    /// Returns the client's delegation token, or null if the client authenticates with a password.
     @Nullable TokenImage token() {
         return challenge == null ? null : challenge.token();
     }

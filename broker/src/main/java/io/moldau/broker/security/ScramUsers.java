@@ -6,14 +6,14 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.jspecify.annotations.Nullable;
 
-/// Who may log in with SCRAM.
+/// Looks up the SCRAM credentials of users.
 @FunctionalInterface
 public interface ScramUsers {
     /// @param mechanism `SCRAM-SHA-256` or `SCRAM-SHA-512`
-    /// @return null for somebody unknown
+    /// @return null if the user has no credential for the mechanism
     @Nullable ScramCredential find(String mechanism, String user);
 
-    /// Those that the cluster keeps, at this moment.
+    /// Returns a lookup that reads the users from the current metadata image.
     static ScramUsers of(Supplier<ClusterImage> image) {
         return (mechanism, name) -> {
             var user = image.get().user(name);

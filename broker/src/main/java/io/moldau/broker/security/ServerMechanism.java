@@ -63,7 +63,7 @@ final class ServerMechanism implements AutoCloseable {
         this.config = config;
         calls = config.listener().newCalls();
         var failed =
-                "Listener %s cannot offer %s".formatted(config.listener().name(), config.name());
+                "Listener %s cannot enable %s".formatted(config.listener().name(), config.name());
         try {
             servers = calls.configure(failed, () -> open(users, tokens));
         } catch (InvalidSettingException invalid) {
@@ -94,7 +94,7 @@ final class ServerMechanism implements AutoCloseable {
         }
         if (!config.isBuiltIn()) {
             throw new InvalidSettingException(
-                    "sasl.enabled.mechanisms cannot hold %s: neither the login module in %s nor security.providers provides a server for it."
+                    "sasl.enabled.mechanisms cannot contain %s: neither the login module in %s nor security.providers provides a server for it."
                             .formatted(name, config.key(JaasEntries.SETTING)));
         }
         var handler = handler();

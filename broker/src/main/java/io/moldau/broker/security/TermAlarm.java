@@ -4,8 +4,8 @@ import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Says in time that a certificate ends: thirty days before, seven days before, and when it has
-/// ended, once each. A new certificate begins anew. Used by one thread.
+/// Logs a warning 30 days before a certificate expires, 7 days before, and when it has expired,
+/// once each. The warnings start again for a renewed certificate. Not thread-safe.
 final class TermAlarm {
     private static final Logger LOGGER = LoggerFactory.getLogger(TermAlarm.class);
     private static final long[] STEPS_DAYS = {0, 7, 30};
@@ -13,12 +13,12 @@ final class TermAlarm {
     private final String remedy;
     private long told = Long.MAX_VALUE;
 
-    /// @param remedy what an operator does about it
+    /// @param remedy the action for the operator, which is appended to the message
     TermAlarm(String remedy) {
         this.remedy = remedy;
     }
 
-    /// @return whether something was said
+    /// @return true if a warning was logged
     boolean look(CertificateTerm term) {
         long step =
                 LongStream.of(STEPS_DAYS)
@@ -33,8 +33,8 @@ final class TermAlarm {
                     .addKeyValue("daysLeft", term.daysLeft())
                     .log(
                             (step == 0
-                                            ? "a certificate has ended and is refused by others: "
-                                            : "a certificate ends soon: ")
+                                            ? "certificate has expired and peers will reject it: "
+                                            : "certificate expires soon: ")
                                     + remedy);
         }
         return isNews;

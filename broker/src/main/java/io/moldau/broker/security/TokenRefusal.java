@@ -2,7 +2,8 @@ package io.moldau.broker.security;
 
 import javax.security.sasl.SaslException;
 
-/// Why a delegation token lets nobody in, for the operator: strangers are not told.
+/// Authentication with a delegation token failed. The message is logged and is not sent to the
+/// client.
 final class TokenRefusal extends SaslException {
     private static final long serialVersionUID = 1;
 

@@ -1,11 +1,13 @@
-/// Who a client is, before it is asked what it wants.
+/// Client authentication and listener encryption.
 ///
-/// What lives here: the certificates of listeners that speak TLS, the mechanisms of those that ask
-/// for SASL, delegation tokens, and each client's way in, by the settings of the moment. How a
-/// mechanism checks a client is Kafka's own code, as `kafka-clients` has it, and the JDK's for
-/// Kerberos, or a plug-in, which runs on threads of its own (`PluginCalls`). What it may touch:
-/// `broker.config` and the metadata image, which keeps users and tokens. Who calls it:
-/// `broker.net`, and the requests about logins and tokens in `broker.api`.
+/// The package contains the certificates of TLS listeners, the mechanisms of SASL listeners,
+/// delegation tokens and the SASL state of each connection, and applies dynamic configuration
+/// changes to them. Credentials are verified by code from `kafka-clients`, by the JDK for Kerberos,
+/// or by a plug-in, which runs on its own threads ([PluginCalls]).
+///
+/// It depends on `broker.config` and on the metadata image, which stores SCRAM users and tokens.
+/// Its callers are `broker.net` and the SASL and delegation token handlers in
+/// `broker.api.security`.
 @NullMarked
 package io.moldau.broker.security;
 

@@ -6,10 +6,11 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/// What is known of one client that sends its metrics: whether it may do so now, and the latest.
-/// Not thread-safe.
+/// The telemetry state of one client instance: its subscription, the times of its last requests,
+/// and its latest metric values. Not thread-safe.
 final class ClientInstance {
-    /// Who is silent for so many intervals has gone, or goes to another node now.
+    /// A client that sends nothing for this many push intervals has stopped or now uses another
+    /// node.
     private static final int INTERVALS_KEPT = 3;
 
     private static final long KEPT_MS_MIN = 60_000;
@@ -33,9 +34,9 @@ final class ClientInstance {
         seenMs = nowMs;
     }
 
-    /// The client is here again, perhaps over another connection and after a change of what it is
-    /// asked for.
-    @SuppressWarnings("ReferenceEquality") // They are made once for each change.
+    /// Records a request from the client, and resolves its subscription again if its connection or
+    /// the subscriptions have changed.
+    @SuppressWarnings("ReferenceEquality") // Each change creates a new instance.
     void meet(Sender now, Subscriptions subscriptions, long nowMs) {
         seenMs = nowMs;
         if (wishedBy != subscriptions || !sender.equals(now)) {
@@ -45,7 +46,8 @@ final class ClientInstance {
         }
     }
 
-    /// Whether it may ask what to send: once in an interval, and after an error that tells it to.
+    /// Returns true if a GetTelemetrySubscriptions request is accepted: once per push interval, and
+    /// after an error that requires the client to fetch its subscription again.
     boolean mayAsk(long nowMs) {
         boolean isDue = hasPassed(Math.max(askedMs, pushedMs), nowMs);
         if (isDue) {
@@ -59,7 +61,7 @@ final class ClientInstance {
         return true;
     }
 
-    /// What is wrong with a push before its metrics are looked at.
+    /// Validates a push, without parsing its metrics, and returns the error or NONE.
     Errors onPush(Push push, int bytesMax, long nowMs) {
         lastError = judge(push, bytesMax, nowMs);
         hasEnded |= push.isLast();
@@ -89,9 +91,10 @@ final class ClientInstance {
         return sinceMs == NEVER || nowMs - sinceMs >= wish.intervalMs();
     }
 
-    /// Takes over what the client told: all its gauges, and what has grown.
+    /// Stores the samples of a push. They replace all gauges, and a delta is added to the previous
+    /// value of its series.
     ///
-    /// @param seriesMax how many it may have; further ones are left out
+    /// @param seriesMax the maximum number of series for this client; further series are dropped
     void take(List<Figure> told, int seriesMax) {
         figures.keySet().removeIf(series -> !series.grows());
         leftOut = 0;
@@ -118,12 +121,12 @@ final class ClientInstance {
         return wish;
     }
 
-    /// Series of its last push that there was no room for.
+    /// Returns the number of series in the last push that were dropped because of the limit.
     int leftOut() {
         return leftOut;
     }
 
-    /// The latest figures by their series.
+    /// Returns the latest value of each series.
     Map<Series, Double> figures() {
         return figures;
     }

@@ -19,36 +19,37 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.shaded.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 
-/// Asks clients for their metrics, as the cluster's subscriptions say, and keeps the latest.
+/// Serves client metrics subscriptions and stores the latest values that clients push. The
+/// counterpart of Kafka's `ClientMetricsManager`.
 ///
 /// Thread-safe: clients are on different event loops.
 public final class ClientTelemetry implements ImageListener {
     private static final int INSTANCES_MAX = 16_384;
 
-    /// Of all clients together: some 10 MB at most.
+    /// The limit for all clients together, which takes about 10 MB.
     static final int SERIES_MAX = 20_000;
 
     private final Clock clock;
     private final int bytesMax;
     private final long beganNanos;
 
-    /// The one that was heard of longest ago first. Guarded by this.
+    /// In access order: the least recently active client comes first. Guarded by this.
     private final Map<Uuid, ClientInstance> instances = new LinkedHashMap<>(16, 0.75F, true);
 
     private int seriesKept;
     private volatile Subscriptions subscriptions = Subscriptions.NONE;
 
-    /// @param bytesMax of a push, `telemetry.max.bytes`
+    /// @param bytesMax the maximum size of a push, `telemetry.max.bytes`
     public ClientTelemetry(Clock clock, int bytesMax) {
         this.clock = clock;
         this.bytesMax = bytesMax;
         beganNanos = clock.monotonicNanos();
     }
 
-    /// What clients have told, and how many series there was no room for.
+    /// The latest values of all clients, and the number of series dropped because of the limit.
     public record Reading(Map<Series, Double> figures, int leftOut) {}
 
-    /// Begins with what the cluster has.
+    /// Loads the subscriptions from the initial metadata image.
     public void start(ClusterImage now) {
         subscriptions = Subscriptions.of(now);
     }
@@ -61,7 +62,7 @@ public final class ClientTelemetry implements ImageListener {
         }
     }
 
-    /// Whether anybody wants to know anything of any client.
+    /// Returns true if the cluster has at least one client metrics subscription.
     public boolean isWanted() {
         return !subscriptions.isEmpty();
     }
@@ -70,14 +71,14 @@ public final class ClientTelemetry implements ImageListener {
         return bytesMax;
     }
 
-    /// What the client is to send; empty when it asks too early.
+    /// Returns the client's subscription, or empty if the request is throttled.
     public synchronized Optional<Wish> ask(Sender sender) {
         long nowMs = nowMs();
         var instance = met(sender, nowMs);
         return instance.mayAsk(nowMs) ? Optional.of(instance.wish()) : Optional.empty();
     }
 
-    /// Takes what the client sends, or says what is wrong with it.
+    /// Validates a push and stores its metrics. Returns the error, or NONE.
     public Errors push(Sender sender, Push push) {
         if (Uuid.RESERVED.contains(sender.instance())) {
             return Errors.INVALID_REQUEST;
@@ -122,7 +123,8 @@ public final class ClientTelemetry implements ImageListener {
         return instance;
     }
 
-    /// Only the first ones are looked at: who was heard of later may stay longer than it has to.
+    /// Evicts from the head of the map and stops at the first live instance, so an expired instance
+    /// with a shorter push interval may be kept for longer.
     private void forgetTheGone(long nowMs) {
         var oldest = instances.values().iterator();
         while (oldest.hasNext()) {
@@ -135,7 +137,7 @@ public final class ClientTelemetry implements ImageListener {
         }
     }
 
-    /// The latest figures of all clients that have not gone.
+    /// Returns the latest values of all clients that have not been evicted.
     public synchronized Reading read() {
         forgetTheGone(nowMs());
         var figures = new LinkedHashMap<Series, Double>();
@@ -147,7 +149,7 @@ public final class ClientTelemetry implements ImageListener {
         return new Reading(figures, leftOut);
     }
 
-    /// What clients told in a few words, by the address and port that it came from.
+    /// Returns a short summary of each client's metrics, by source address and port.
     public synchronized Map<String, String> summaries() {
         forgetTheGone(nowMs());
         return instances.values().stream()

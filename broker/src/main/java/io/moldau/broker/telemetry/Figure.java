@@ -1,6 +1,6 @@
 package io.moldau.broker.telemetry;
 
-/// What a client tells of one series.
+/// One value of a series, as pushed by a client.
 ///
-/// @param isGrowth whether the value is what came since the last time
+/// @param isGrowth whether the value is a delta since the previous push
 record Figure(Series series, double value, boolean isGrowth) {}

@@ -13,16 +13,18 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 
-/// Makes series of what a client pushed. Clients send numbers only; of anything else, histograms
-/// for one, nothing is kept.
+/// Converts the OTLP payload of a push to samples. Clients send only gauges and sums; other types,
+/// such as histograms, are ignored.
 ///
-/// Names are the client's choice, and `/metrics` has others that must stay what they are: those
-/// that do not begin as Kafka's own do get a word in front.
+/// Clients choose the metric names, which must not collide with the node's own metrics on
+/// `/metrics`. A name that lacks the prefix of Kafka's client metrics is therefore prefixed with
+/// `client_`.
 final class FigureReader {
     private static final String KAFKAS = "org_apache_kafka_";
     private static final String OTHERS = "client_";
 
-    /// A member has another one whenever it joins: its figures would begin anew each time.
+    /// This label is removed: a member gets a new id on each join, which would restart all its
+    /// series.
     private static final String OF_ONE_STAY = "group_member_id";
 
     private static final String TOTAL = "_total";
@@ -92,12 +94,13 @@ final class FigureReader {
         return name.endsWith(TOTAL) ? name.substring(0, name.length() - TOTAL.length()) : name;
     }
 
-    /// What is known already stays: a point cannot say that it is another client's.
+    /// Merges attributes into the labels. Existing labels take precedence, so a data point cannot
+    /// claim to belong to another client.
     private static Map<String, String> labels(Map<String, String> known, List<KeyValue> more) {
         var labels = new TreeMap<String, String>();
         for (var attribute : more.subList(0, Math.min(more.size(), LABELS_MAX))) {
             var name = ODD.matcher(briefly(attribute.getKey())).replaceAll("_");
-            // Prometheus keeps those that begin with an underscore for itself.
+            // Prometheus reserves label names that begin with underscores.
             labels.put(
                     !name.isEmpty() && Character.isLetter(name.charAt(0)) ? name : "x" + name,
                     briefly(text(attribute.getValue())));

@@ -3,9 +3,9 @@ package io.moldau.broker.telemetry;
 import java.net.InetSocketAddress;
 import org.apache.kafka.common.Uuid;
 
-/// A client that sends its metrics, as it is known by what it says and where it comes from.
+/// The identity and source address of a client that pushes metrics.
 ///
-/// @param instance made up at its start, so that two with the same name can be told apart
+/// @param instance the client instance id, which distinguishes clients with the same client id
 public record Sender(
         Uuid instance,
         String clientId,
@@ -13,7 +13,7 @@ public record Sender(
         String softwareVersion,
         InetSocketAddress address) {
 
-    /// What a subscription can ask for of a client, under the names of `match`.
+    /// The selectors that the `match` config of a subscription can use.
     enum Property {
         CLIENT_INSTANCE_ID,
         CLIENT_ID,
@@ -34,7 +34,7 @@ public record Sender(
         };
     }
 
-    /// Address and port, as `moldau clients` shows them.
+    /// Returns the address and port in the format of `moldau clients`.
     String source() {
         return get(Property.CLIENT_SOURCE_ADDRESS) + ":" + get(Property.CLIENT_SOURCE_PORT);
     }

@@ -2,9 +2,10 @@ package io.moldau.broker.telemetry;
 
 import java.util.List;
 
-/// One figure of a client, under the names that an OpenTelemetry collector gives it for Prometheus.
+/// Identifies one time series of a client, named as an OpenTelemetry collector would name it for
+/// Prometheus.
 ///
-/// @param name without the `_total` of what only grows
-/// @param grows whether it does
-/// @param labels names and values by turns
+/// @param name the metric name, without the `_total` suffix of a counter
+/// @param grows whether the series is a monotonic counter
+/// @param labels alternating label names and values
 public record Series(String name, boolean grows, List<String> labels) {}

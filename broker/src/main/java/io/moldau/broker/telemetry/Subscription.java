@@ -7,15 +7,16 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What an operator wants to know of some clients.
+/// A client metrics subscription: the metrics to collect from matching clients, and the push
+/// interval.
 ///
-/// @param metrics prefixes of their names, or [#ALL]
-/// @param match what a client has to be like, each property as a whole
+/// @param metrics metric name prefixes, or [#ALL]
+/// @param match the patterns that a client must match, each against the whole value of a property
 record Subscription(List<String> metrics, int intervalMs, Map<Sender.Property, Pattern> match) {
     static final String ALL = "*";
     static final int DEFAULT_INTERVAL_MS = 300_000;
 
-    /// @param settings as `kafka-client-metrics` has set them, checked already
+    /// @param settings the configs of a client metrics resource, already validated
     static Subscription of(Map<String, String> settings) {
         var match = new EnumMap<Sender.Property, Pattern>(Sender.Property.class);
         items(settings, "match")

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// All subscriptions of the cluster at one moment.
+/// An immutable snapshot of the cluster's client metrics subscriptions.
 final class Subscriptions {
     static final Subscriptions NONE = new Subscriptions(Map.of());
 
     private final List<Subscription> all;
     private final int checksum;
 
-    /// @param settings by the subscriptions' names
+    /// @param settings the configs by subscription name
     Subscriptions(Map<String, Map<String, String>> settings) {
         var ordered = new TreeMap<String, Map<String, String>>();
         settings.forEach((name, values) -> ordered.put(name, new TreeMap<>(values)));

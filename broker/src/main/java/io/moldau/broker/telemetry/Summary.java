@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// What a client tells of itself in a few words: how long nodes take to answer, in its eyes, and
-/// whether it has time left. The names are those that KIP-714 asks of every client.
+/// Formats a one-line summary of a client's metrics: its latencies, its queue time and its poll
+/// idle ratio. It uses the standard client metric names of KIP-714.
 final class Summary {
     private static final String PRODUCER = "org_apache_kafka_producer_";
     private static final String CONSUMER = "org_apache_kafka_consumer_";
@@ -15,14 +15,14 @@ final class Summary {
 
     static String of(Map<Series, Double> figures) {
         var words = new ArrayList<String>();
-        add(words, "answers in %.1f ms", figures, PRODUCER + "node_request_latency_avg");
+        add(words, "request latency %.1f ms", figures, PRODUCER + "node_request_latency_avg");
         add(words, "queue %.1f ms", figures, PRODUCER + "record_queue_time_avg");
-        add(words, "commits in %.1f ms", figures, CONSUMER + "coordinator_commit_latency_avg");
+        add(words, "commit latency %.1f ms", figures, CONSUMER + "coordinator_commit_latency_avg");
         add(words, "idle %.2f", figures, CONSUMER + "poll_idle_ratio_avg");
         return String.join(", ", words);
     }
 
-    /// Of several series, such as one for each node, the largest counts.
+    /// Uses the maximum if the metric has several series, such as one per node.
     private static void add(
             List<String> words, String text, Map<Series, Double> figures, String name) {
         figures.entrySet().stream()

@@ -2,9 +2,10 @@ package io.moldau.broker.telemetry;
 
 import java.util.List;
 
-/// What one client is asked for, of all subscriptions that it matches.
+/// The union of all subscriptions that one client matches.
 ///
-/// @param id the same on every node for the same subscriptions, so that the client may go to any
-/// @param metrics prefixes of their names; none for nothing, `*` alone for everything
-/// @param intervalMs how often it is to send them
+/// @param id the subscription id, which is the same on every node so that the client can push to
+///     any of them
+/// @param metrics metric name prefixes; empty for no metrics, and a single `*` for all
+/// @param intervalMs the push interval
 public record Wish(int id, List<String> metrics, int intervalMs) {}

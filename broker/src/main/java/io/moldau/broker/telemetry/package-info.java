@@ -1,11 +1,11 @@
-/// What clients tell of themselves: their own metrics, sent to whichever node they like (KIP-714).
+/// Client telemetry: the metrics that clients push to any node (KIP-714).
 ///
-/// What lives here: which client is asked for what ([Subscriptions]), how often it may send it, and
-/// the latest figures that it told ([ClientTelemetry]). What it may touch: the settings in the
-/// metadata image and the clock. Who calls it: the handlers of both requests, and those who show
-/// the figures: `broker.metrics` and `broker.console`.
+/// [Subscriptions] determines which metrics a client is asked for and at what interval.
+/// [ClientTelemetry] enforces the interval and stores the latest values. The package uses the
+/// configs in the metadata image and the clock. Its callers are the GetTelemetrySubscriptions and
+/// PushTelemetry handlers, and `broker.metrics` and `broker.admin`, which expose the values.
 ///
-/// Source: KIP-714, and what Apache Kafka 4.3.1 answers.
+/// Source: KIP-714, and the responses of Apache Kafka 4.3.1.
 @NullMarked
 package io.moldau.broker.telemetry;
 

@@ -1,12 +1,12 @@
 package io.moldau.broker.traffic;
 
-/// How often something took how long, since the node's start or between two readings.
+/// A snapshot of a duration histogram, either since the node started or between two snapshots.
 ///
-/// @param counts by step, see [#endSeconds]; not to be changed
-/// @param sumSeconds of all
-@SuppressWarnings("ArrayRecordComponent") // Compared by nobody.
+/// @param counts the count of each bucket, see [#endSeconds]; must not be modified
+/// @param sumSeconds the sum of all durations
+@SuppressWarnings("ArrayRecordComponent") // Snapshots are never compared.
 public record DurationFigures(long[] counts, double sumSeconds) {
-    /// Where a step ends; positive infinity for the last one.
+    /// Returns the upper bound of a bucket; positive infinity for the last bucket.
     public static double endSeconds(int step) {
         return Durations.endSeconds(step);
     }
@@ -19,7 +19,7 @@ public record DurationFigures(long[] counts, double sumSeconds) {
         return all;
     }
 
-    /// What has come since an `earlier` reading.
+    /// Returns the durations that were recorded after the `earlier` snapshot.
     public DurationFigures since(DurationFigures earlier) {
         var differences = new long[counts.length];
         for (int i = 0; i < counts.length; i++) {
@@ -28,7 +28,8 @@ public record DurationFigures(long[] counts, double sumSeconds) {
         return new DurationFigures(differences, sumSeconds - earlier.sumSeconds);
     }
 
-    /// How long at most the quickest `share` of them took; NaN when there were none.
+    /// Estimates a quantile by linear interpolation within its bucket. Returns NaN if the histogram
+    /// is empty.
     public double quantileSeconds(double share) {
         double wanted = share * count();
         if (wanted <= 0) {

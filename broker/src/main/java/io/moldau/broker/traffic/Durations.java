@@ -4,10 +4,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/// How long something took, each time: counted in steps from ten microseconds to fifty seconds, so
-/// that any share of them can be told to within a sixth. Any thread.
+/// A histogram of durations with fixed buckets from 10 microseconds to 50 seconds. In that range, a
+/// quantile is accurate to within one bucket, a factor of at most 1.7. Thread-safe.
 final class Durations {
-    /// Upper ends of the steps, six to a decade.
+    /// The upper bounds of the buckets, six per decade.
     private static final long[] ENDS_NANOS = ends();
 
     private final AtomicLongArray counts = new AtomicLongArray(ENDS_NANOS.length + 1);
@@ -31,7 +31,7 @@ final class Durations {
         sumNanos.add(nanos);
     }
 
-    /// The first step whose end is not below `nanos`.
+    /// Returns the first bucket whose upper bound is at least `nanos`.
     private static int stepOf(long nanos) {
         int low = 0;
         int high = ENDS_NANOS.length;
@@ -54,7 +54,7 @@ final class Durations {
         return new DurationFigures(now, sumNanos.sum() / (double) TimeUnit.SECONDS.toNanos(1));
     }
 
-    /// In seconds; the last step has no end.
+    /// Returns the upper bound of a bucket; positive infinity for the last bucket.
     static double endSeconds(int step) {
         return step < ENDS_NANOS.length
                 ? ENDS_NANOS[step] / (double) TimeUnit.SECONDS.toNanos(1)

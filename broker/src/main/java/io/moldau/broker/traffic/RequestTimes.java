@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// How long requests take, by API and by what they wait for. Any thread.
+/// Request latency histograms by API and by processing phase. Thread-safe.
 public final class RequestTimes {
     private static final int IDS = ApiKeys.values().length + 64;
 
-    /// By the API's number; made at its first request.
+    /// Indexed by API key id. An entry is created for the first request of its API.
     private final AtomicReferenceArray<OfApi> byApi = new AtomicReferenceArray<>(IDS);
 
     private static final class OfApi {
@@ -19,20 +19,21 @@ public final class RequestTimes {
         private final Durations total = new Durations();
     }
 
-    /// Where the time of an API's requests went.
+    /// The latencies of one API by phase.
     ///
-    /// @param queued they waited for the connection's earlier requests, before they were begun
-    /// @param handled until the answer was known, whatever that took: the disk, other nodes, new
-    ///   records
-    /// @param answered the answer waited for those before it, and for the socket
-    /// @param total from the last byte of the request until its answer was with the socket
+    /// @param queued the wait for the connection's earlier requests, before processing started
+    /// @param handled the time until the response was ready, including waits for the disk, other
+    ///     nodes or new records
+    /// @param answered the time that the response waited for earlier responses and for the socket
+    /// @param total the time from the last byte of the request until the response was written to
+    ///     the socket
     public record Figures(
             DurationFigures queued,
             DurationFigures handled,
             DurationFigures answered,
             DurationFigures total) {}
 
-    /// One request was answered. The times are of one clock, in nanoseconds.
+    /// Records a completed request. All timestamps are in nanoseconds from the same clock.
     public void add(
             ApiKeys api, long arrived, long begun, long answerKnown, long answerHandedOver) {
         var times = of(api);
@@ -51,7 +52,7 @@ public final class RequestTimes {
         return byApi.compareAndSet(api.id, null, made) ? made : byApi.get(api.id);
     }
 
-    /// Of every API that was asked for so far.
+    /// Returns the latencies of every API that has received a request.
     public Map<ApiKeys, Figures> read() {
         var all = new EnumMap<ApiKeys, Figures>(ApiKeys.class);
         for (var api : ApiKeys.values()) {

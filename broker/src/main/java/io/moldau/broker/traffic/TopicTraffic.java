@@ -2,7 +2,7 @@ package io.moldau.broker.traffic;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// What clients have written to one topic and read of it on this node. Any thread.
+/// The produce and fetch counters of one topic on this node. Thread-safe.
 public final class TopicTraffic {
     private final LongAdder recordsIn = new LongAdder();
     private final LongAdder bytesIn = new LongAdder();
@@ -12,14 +12,14 @@ public final class TopicTraffic {
     private final LongAdder reads = new LongAdder();
     private final LongAdder failedReads = new LongAdder();
 
-    /// What one produce has brought to one partition.
+    /// Records a successful append to one partition.
     public void appended(long records, long bytes) {
         appends.increment();
         recordsIn.add(records);
         bytesIn.add(bytes);
     }
 
-    /// The records were not taken, or had been already.
+    /// Records an append that was rejected or was a duplicate.
     public void notAppended(boolean failed) {
         appends.increment();
         if (failed) {
@@ -27,7 +27,7 @@ public final class TopicTraffic {
         }
     }
 
-    /// One fetch has looked at one partition.
+    /// Records a fetch from one partition.
     public void read(boolean failed) {
         reads.increment();
         if (failed) {

@@ -4,22 +4,22 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The traffic of all topics of this node. Whoever counts keeps the topic's counters, so nobody
-/// waits here but those who create and delete topics, and those who read the figures.
+/// The traffic counters of all topics on this node. Callers keep a reference to a topic's
+/// [TopicTraffic], so only topic creation, topic deletion and metric collection take the lock.
 public final class Traffic {
     private final Map<String, TopicTraffic> byTopic = new HashMap<>();
 
-    /// What has passed for topics that are gone: the node's sums never fall.
+    /// The totals of deleted topics, which keep the node's totals monotonic.
     private TrafficFigures gone = TrafficFigures.NONE;
 
-    /// @param all of the node, those of deleted topics included
+    /// @param all the node's totals, including deleted topics
     public record Reading(TrafficFigures all, Map<String, TrafficFigures> byTopic) {}
 
     public synchronized TopicTraffic of(String topic) {
         return byTopic.computeIfAbsent(topic, _ -> new TopicTraffic());
     }
 
-    /// The topic was deleted; one of the same name begins anew.
+    /// Removes the counters of a deleted topic. A new topic with the same name starts at zero.
     public synchronized void forget(String topic) {
         var last = byTopic.remove(topic);
         if (last != null) {

@@ -1,7 +1,7 @@
 package io.moldau.broker.traffic;
 
-/// What has passed since the node's start. Requests count once for each partition that they name,
-/// as in Kafka.
+/// Traffic totals since the node started. As in Kafka, a request counts once for each of its
+/// partitions.
 public record TrafficFigures(
         long recordsIn,
         long bytesIn,

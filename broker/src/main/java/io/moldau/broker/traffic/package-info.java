@@ -1,9 +1,7 @@
-/// What passes through this node, counted where it passes.
+/// Traffic metrics of this node: record and byte counters by topic, and request latencies by API.
 ///
-/// What lives here: counters of records by topic, and of the time that requests take by API. What
-/// it may touch: nothing of Moldau. Who calls it: whoever answers a producer, a reader or a
-/// request, once for each, without a lock, an allocation or a look-up; `broker.metrics` reads the
-/// sums.
+/// The package depends on no other Moldau package. The produce, fetch and response paths update the
+/// counters without a lock, an allocation or a map lookup. `broker.metrics` reads the totals.
 @NullMarked
 package io.moldau.broker.traffic;
 

@@ -21,7 +21,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// Few names, users and hosts, so that the rules meet.
+/// Uses few names, users and hosts, so that the generated ACLs overlap.
 class AuthorizerPropertyTest {
     private static final List<String> NAMES = List.of("a", "ab", "abc", "b");
     private static final List<AclOperation> OPERATIONS =
@@ -33,7 +33,7 @@ class AuthorizerPropertyTest {
                     AclOperation.DESCRIBE_CONFIGS);
 
     @Provide
-    Arbitrary<List<AclBinding>> rules() {
+    Arbitrary<List<AclBinding>> acls() {
         var entry =
                 Combinators.combine(
                                 Arbitraries.of("User:x", "User:y", "User:*"),
@@ -55,7 +55,7 @@ class AuthorizerPropertyTest {
     }
 
     @Provide
-    Arbitrary<Question> questions() {
+    Arbitrary<Question> requests() {
         return Combinators.combine(
                         Arbitraries.of("User:x", "User:y"),
                         Arbitraries.of("10.0.0.1", "10.0.0.2"),
@@ -67,11 +67,11 @@ class AuthorizerPropertyTest {
                 .as(Question::new);
     }
 
-    /// Every rule looked at, with Kafka's own filter for the names.
+    /// Compares with a reference that scans every ACL and matches names with Kafka's own filter.
     @Property(tries = 200)
     void decidesAsIfItLookedAtEveryRule(
-            @ForAll("rules") List<AclBinding> rules,
-            @ForAll("questions") Question question,
+            @ForAll("acls") List<AclBinding> rules,
+            @ForAll("requests") Question question,
             @ForAll boolean allowsEveryone) {
         var all = AccessRules.EMPTY;
         for (var rule : rules) {
@@ -111,7 +111,7 @@ class AuthorizerPropertyTest {
                         .anyMatch(entry -> enough(asked.operation()).contains(entry.operation()));
     }
 
-    /// The operations that any one of allows `asked`.
+    /// Returns the operations that each imply `asked`.
     private static Set<AclOperation> enough(AclOperation asked) {
         return switch (asked) {
             case DESCRIBE ->

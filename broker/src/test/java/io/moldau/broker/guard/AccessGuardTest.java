@@ -29,7 +29,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 
-/// DeleteTopics with a handler that notes what gets through to it.
+/// Authorizes DeleteTopics with a handler that records the topics that it receives.
 class AccessGuardTest {
     private final Deletion handler = new Deletion();
 
@@ -95,7 +95,8 @@ class AccessGuardTest {
         return new DeleteTopicState().setName(null).setTopicId(new Uuid(7, 7));
     }
 
-    /// The handler waits for the newest metadata, in which the id may be a topic of others.
+    /// The handler waits for the latest metadata, in which the id may resolve to a topic that the
+    /// client is not authorized to delete.
     @Test
     void anIdThatIsNotKnownHereDoesNotReachTheHandler() {
         var answer = delete("mine", new DeleteTopicState().setName("mine"), unknownId());

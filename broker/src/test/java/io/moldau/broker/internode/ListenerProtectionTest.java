@@ -257,7 +257,7 @@ public class ListenerProtectionTest {
         assertRejected(node(MUTUAL, certificate("twin")), port);
     }
 
-    /// Takes its key store from a setting of its own and never asks for a client certificate.
+    /// Takes its key store from a custom setting and never requests a client certificate.
     public static final class Factory extends DefaultSslEngineFactory {
         @Override
         public void configure(Map<String, ?> configs) {

@@ -44,7 +44,7 @@ class PeerPolicyTest {
                 .hasMessageContainingAll(cause, "cluster.secret", "cluster.protection=none");
     }
 
-    /// Leaves the directory as a member of a cluster does.
+    /// Writes the quorum directory of a cluster member.
     private void becomeMember(PeerHistory history) {
         var self = new Peer(1, Uuid.randomUuid(), new PeerAddress("a", 9094));
         var formation = new Formation("cluster", List.of(self));

@@ -28,7 +28,7 @@ class ClientUseTest {
     private final MemoryGroupStore metadata = new MemoryGroupStore();
     private final HandClock clock = new HandClock();
 
-    /// Of two windows one is saved.
+    /// Two windows allow a burst of one window.
     private final ClientQuotas quotas = new ClientQuotas(clock, new QuotaWindows(2, 1, 1, 1));
 
     @BeforeEach
@@ -47,7 +47,7 @@ class ClientUseTest {
         quota(entity, QuotaKey.PRODUCER_BYTE_RATE, rate);
     }
 
-    /// For how many seconds a client pauses after its first 100 kilobytes.
+    /// Returns the throttle time in seconds after a new connection produces 100 kB.
     private long pauseSeconds(String user, String clientId) {
         return produce(new ClientUse(quotas), user, clientId, 100 * KILO) / KILO;
     }
@@ -102,8 +102,8 @@ class ClientUseTest {
         }
         WorkTime.end(use.time(), begun);
 
-        // A millisecond is a tenth percent of a second, hence of a hundred seconds; one window at
-        // most.
+        // 1 ms is 0.1 % of a second, which uses 100 s of this quota. The throttle time is capped at
+        // one window.
         assertThat(use.end(request, 0)).isEqualTo(1000);
     }
 
@@ -179,7 +179,7 @@ class ClientUseTest {
         assertThat(comeIn("127.0.0.1")).isEqualTo(2);
     }
 
-    /// How many of 100 tries succeed.
+    /// Returns how many of 100 connection attempts are allowed.
     private int comeIn(String address) {
         int in = 0;
         for (int i = 0; i < 100; i++) {

@@ -3,7 +3,7 @@ package io.moldau.broker.quota;
 import io.moldau.env.Clock;
 import java.util.concurrent.TimeUnit;
 
-/// Moves only when it is told to.
+/// A clock that advances only when a test advances it.
 public final class HandClock implements Clock {
     private long ms;
 
@@ -18,6 +18,6 @@ public final class HandClock implements Clock {
 
     @Override
     public long monotonicNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(ms) + Long.MAX_VALUE; // Any origin will do.
+        return TimeUnit.MILLISECONDS.toNanos(ms) + Long.MAX_VALUE; // The origin is arbitrary.
     }
 }

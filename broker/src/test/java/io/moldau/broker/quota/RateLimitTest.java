@@ -46,7 +46,7 @@ class RateLimitTest {
         assertThat(limit.use(1e18, clock.monotonicNanos())).isLessThanOrEqualTo(3_600_001);
     }
 
-    /// Over the whole time no more is used than the rate, what was saved, and the last request.
+    /// Total usage, including the last request, never exceeds the rate plus the initial burst.
     @Property(tries = 100)
     void whoPausesAsToldKeepsTheRate(
             @ForAll @Size(min = 1, max = 50) List<@IntRange(max = 50_000) Integer> requests) {

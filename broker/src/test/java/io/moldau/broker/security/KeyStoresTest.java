@@ -18,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which keys and certificates a listener accepts: at the start, on reload and in a dynamic change.
+/// Tests which keys and certificates a listener accepts at startup, on reload and in a dynamic
+/// change.
 class KeyStoresTest {
     private static final String PEM = "ssl.keystore.type=PEM";
     private static final String LOCATION = "~ssl.keystore.location=";

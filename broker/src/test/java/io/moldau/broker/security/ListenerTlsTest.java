@@ -59,7 +59,7 @@ class ListenerTlsTest {
         var tls = tls(new TestAuthority(folder).pem("node"));
 
         assertThat(tls.term().orElseThrow().daysLeft())
-                .isEqualTo(1); // It was made for two, some moments ago.
+                .isEqualTo(1); // It was issued moments ago for two days.
     }
 
     private static ListenerTls tls(Path file) {

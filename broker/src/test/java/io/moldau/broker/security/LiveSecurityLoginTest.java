@@ -64,7 +64,7 @@ class LiveSecurityLoginTest {
                 .isInstanceOfSatisfying(
                         SaslLogin.Reply.Refused.class,
                         refused -> {
-                            assertThat(refused.reason()).contains("no delegation.token.secret.key");
+                            assertThat(refused.reason()).contains("delegation.token.secret.key is not set");
                             assertThat(refused.message()).doesNotContain("delegation");
                         });
     }

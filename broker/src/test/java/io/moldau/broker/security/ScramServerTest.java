@@ -11,7 +11,7 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.junit.jupiter.api.Test;
 
-/// Logins as clients write them, message by message (RFC 5802 §5).
+/// Tests SCRAM exchanges message by message (RFC 5802 §5).
 class ScramServerTest {
     private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_256;
     private static final String HELLO = "n=shop,r=abc";
@@ -38,7 +38,7 @@ class ScramServerTest {
         return challenge.substring("r=".length(), challenge.indexOf(",s="));
     }
 
-    /// The client's last message, which proves `password` for `nonce`.
+    /// Returns the client-final message with the proof of `password` for `nonce`.
     private byte[] proof(String challenge, String nonce, String password) throws Exception {
         var last = "c=biws,r=" + nonce;
         var salted = formatter.saltedPassword(password, credential.salt(), 4096);
@@ -60,7 +60,7 @@ class ScramServerTest {
         assertThat(new String(answer, StandardCharsets.UTF_8)).startsWith("v=");
     }
 
-    /// As librdkafka writes it until 2.6.1.
+    /// librdkafka sends this until 2.6.1.
     @Test
     void theClientsNonceMayComeOnceMore() throws Exception {
         var challenge = challenge();
@@ -85,7 +85,7 @@ class ScramServerTest {
         var proof = proof(challenge, "abcAnotherNonce", "secret");
 
         assertThatThrownBy(() -> server.evaluateResponse(proof))
-                .hasMessageContaining("another login's nonce");
+                .hasMessageContaining("the nonce does not match this exchange");
         assertThat(server.isComplete()).isFalse();
     }
 }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Certificates as an operator makes them, with `openssl`: an authority, and what it signs.
+/// A certificate authority that issues test certificates with `openssl`.
 public final class TestAuthority {
     public static final String PASSWORD = "store-secret";
 
@@ -21,17 +21,17 @@ public final class TestAuthority {
                         + " -keyout ca.key -out ca.pem -subj /CN=authority");
     }
 
-    /// The authority's own certificate, which is all that others need to trust what it signs.
+    /// Returns the CA certificate, for use as a trust store.
     public Path trusted() {
         return directory.resolve("ca.pem");
     }
 
-    /// A certificate for 127.0.0.1 with its key, in one PEM file.
+    /// Issues a certificate for 127.0.0.1 and returns a PEM file with the certificate and its key.
     public Path pem(String name) throws Exception {
         return pem(name, 2);
     }
 
-    /// The same for so many days.
+    /// Issues a PEM certificate that is valid for the given number of days.
     Path pem(String name, int days) throws Exception {
         run(
                 "req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout %s.key -out"
@@ -48,7 +48,7 @@ public final class TestAuthority {
                         + Files.readString(directory.resolve(name + ".crt")));
     }
 
-    /// The same as a PKCS12 file, with [#PASSWORD].
+    /// Issues a certificate in a PKCS12 key store that is protected by [#PASSWORD].
     public Path pkcs12(String name) throws Exception {
         pem(name);
         run(
@@ -57,7 +57,7 @@ public final class TestAuthority {
         return directory.resolve(name + ".p12");
     }
 
-    /// The same as a JKS file, with [#PASSWORD].
+    /// Issues a certificate in a JKS key store that is protected by [#PASSWORD].
     public Path jks(String name) throws Exception {
         var password = PASSWORD.toCharArray();
         var from = KeyStore.getInstance(pkcs12(name).toFile(), password);

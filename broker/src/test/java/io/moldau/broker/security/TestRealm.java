@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// A key distribution centre of MIT Kerberos on loopback, and keytabs from it. Nothing is looked up
-/// anywhere else: the realm is known from files alone.
+/// Runs an MIT Kerberos key distribution center (KDC) on loopback and creates keytabs. The realm is
+/// configured entirely in files, with DNS lookups disabled.
 public final class TestRealm implements AutoCloseable {
     private static final String NAME = "MOLDAU.TEST";
     private static final List<String> PROGRAMS = List.of("kdb5_util", "kadmin.local", "krb5kdc");
@@ -81,15 +81,14 @@ public final class TestRealm implements AutoCloseable {
         }
     }
 
-    /// What is not installed here, as a sentence.
+    /// Returns a message that names a missing program; empty if all are installed.
     public static Optional<String> missing() {
         return PROGRAMS.stream()
                 .filter(program -> find(program).isEmpty())
                 .findFirst()
                 .map(program ->
                         program
-                                + " is not installed, so nobody gives tickets: krb5-kdc and"
-                                + " krb5-admin-server bring it");
+                                + " is not installed, so the KDC cannot run: install krb5-kdc and krb5-admin-server");
     }
 
     private static Optional<Path> find(String program) {
@@ -101,12 +100,13 @@ public final class TestRealm implements AutoCloseable {
                 .findFirst();
     }
 
-    /// The `krb5.conf` of all who belong to the realm.
+    /// Returns the `krb5.conf` for the clients and servers of the realm.
     public Path configuration() {
         return directory.resolve("krb5.conf");
     }
 
-    /// New principals, and the file with their keys. It is named after the first.
+    /// Creates the principals and returns a keytab with their keys, named after the first
+    /// principal.
     public Path keytab(String... principals) throws Exception {
         for (var principal : principals) {
             run("kadmin.local", "-r", NAME, "addprinc", "-randkey", principal);
@@ -114,7 +114,7 @@ public final class TestRealm implements AutoCloseable {
         return rekeyed(principals);
     }
 
-    /// Gives principals other keys, and adds them to the same file.
+    /// Generates new keys for the principals and adds them to the same keytab.
     public Path rekeyed(String... principals) throws Exception {
         var file = directory.resolve(principals[0].replace('/', '-') + ".keytab");
         for (var principal : principals) {
@@ -123,7 +123,7 @@ public final class TestRealm implements AutoCloseable {
         return file;
     }
 
-    /// The principal's name with its realm.
+    /// Returns the principal name qualified with the realm.
     public static String full(String principal) {
         return principal + "@" + NAME;
     }

@@ -42,7 +42,7 @@ public final class TestTokens {
         return BASE64.encodeToString(number.toByteArray());
     }
 
-    /// What the broker checks tokens with.
+    /// Returns the JWKS file with which the broker verifies tokens.
     public Path keys() {
         return directory.resolve("keys.json");
     }
@@ -90,7 +90,7 @@ public final class TestTokens {
         }
     }
 
-    /// Kafka's clients read tokens only from where this says that they may.
+    /// Adds the file to the URLs from which Kafka's clients are allowed to read tokens.
     private static void allow(Path file) {
         var property = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
         System.setProperty(

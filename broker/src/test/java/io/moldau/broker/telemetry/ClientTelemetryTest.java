@@ -33,7 +33,8 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Sum;
 import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 import org.junit.jupiter.api.Test;
 
-/// What Apache Kafka 4.3.1 answers to the same, unless the sentence is about what is kept.
+/// The expected responses are those of Apache Kafka 4.3.1. The tests of stored metrics cover
+/// behavior that is specific to Moldau.
 class ClientTelemetryTest {
     private static final int INTERVAL_MS = 1_000;
     private static final int BYTES_MAX = 10_000;
@@ -120,7 +121,7 @@ class ClientTelemetryTest {
                 .build();
     }
 
-    /// The latest figures by their names.
+    /// Returns the latest values by metric name.
     private Map<String, Double> figures() {
         return telemetry.read().figures().entrySet().stream()
                 .collect(Collectors.toMap(each -> each.getKey().name(), Map.Entry::getValue));

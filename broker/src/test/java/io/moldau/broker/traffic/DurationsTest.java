@@ -29,7 +29,8 @@ class DurationsTest {
         assertThat(figures.quantileSeconds(0.99)).isEqualTo(0.99, within(0.01));
     }
 
-    /// What is alike cannot be told apart within a step; a step is half as long as it is far.
+    /// Values within a bucket are indistinguishable, and a bucket's upper bound is less than 1.7
+    /// times its lower bound.
     @Property
     void isWrongByAStepAtMost(@ForAll @LongRange(min = 10_000, max = 50_000_000_000L) long nanos) {
         // given
