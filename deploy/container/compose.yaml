@@ -1,6 +1,6 @@
-# Three nodes that form one cluster by themselves:
+# Three nodes that form a cluster automatically:
 #   docker compose -f deploy/container/compose.yaml up
-# Clients on this machine use localhost:9091,localhost:9092,localhost:9093; clients in the network
+# Clients on the host use localhost:9091,localhost:9092,localhost:9093; clients in the Compose network use
 # kafka1:19091,kafka2:19092,kafka3:19093. monitoring.yaml adds Prometheus and Grafana.
 services:
   kafka1:

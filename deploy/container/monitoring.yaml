@@ -1,10 +1,10 @@
-# Prometheus and Grafana beside the three nodes of compose.yaml:
+# Adds Prometheus and Grafana to the three nodes of compose.yaml:
 #   docker compose -f deploy/container/compose.yaml -f deploy/container/monitoring.yaml up
-# The board is at http://localhost:3000, what Prometheus makes of it at http://localhost:9090.
+# The Grafana dashboard is at http://localhost:3000 and the Prometheus UI at http://localhost:9090.
 services:
   kafka1: &scraped
     environment:
-      # Prometheus asks from outside the container.
+      # Prometheus scrapes from outside the container.
       MOLDAU_ADMIN_LISTEN: ":9644"
   kafka2: *scraped
   kafka3: *scraped

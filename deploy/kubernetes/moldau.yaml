@@ -1,6 +1,6 @@
 # Three nodes as a StatefulSet. Clients use moldau:9092, or moldau.NAMESPACE.svc:9092 from other namespaces.
 #   kubectl apply -f deploy/kubernetes/moldau.yaml
-# More replicas than three are joined by adding to `replicas`; the first three found the cluster.
+# The first three pods bootstrap the cluster. Increase `replicas` to add nodes.
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,7 +11,7 @@ spec:
   ports:
     - {name: kafka, port: 9092}
 ---
-# Names of the single nodes, known before they are ready: they need each other to become so.
+# Per-pod DNS names, published before the pods are ready because the nodes must reach each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -41,19 +41,19 @@ metadata:
 spec:
   serviceName: moldau-nodes
   replicas: 3
-  # Nodes found the cluster together, so they are started together.
+  # The nodes bootstrap the cluster together, so they must start in parallel.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: moldau}
   template:
     metadata:
       labels: {app: moldau}
-      # Of the usual discovery of pods; `moldau generate alerts` and `… grafana` fit what it finds.
+      # For Prometheus's annotation-based pod discovery. `moldau generate alerts` and `… grafana` work with its targets.
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9644"}
     spec:
       # Up to 300 s for the preStop hook, then 60 s for the shutdown.
       terminationGracePeriodSeconds: 360
-      # The variables of a service called moldau would look like settings.
+      # The MOLDAU_* variables that Kubernetes injects for the service would be read as settings.
       enableServiceLinks: false
       securityContext: {runAsUser: 1001, runAsGroup: 1001, fsGroup: 1001}
       topologySpreadConstraints:
@@ -78,11 +78,11 @@ spec:
             - {name: KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR, value: "3"}
             - {name: MOLDAU_CLUSTER_LISTEN, value: ":9094"}
             - {name: MOLDAU_JOIN, value: "moldau-0.moldau-nodes,moldau-1.moldau-nodes,moldau-2.moldau-nodes"}
-            # Before the first start, so that no other pod can join and read everything:
+            # Create the secret before the first start, so that no other pod can join the cluster and read its data:
             #   kubectl create secret generic moldau --from-literal=cluster-secret=$(openssl rand -hex 32)
             - name: MOLDAU_CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: moldau, key: cluster-secret, optional: true}}
-            # The kubelet asks from outside the pod.
+            # The kubelet probes from outside the pod.
             - {name: MOLDAU_ADMIN_LISTEN, value: ":9644"}
           ports:
             - {name: kafka, containerPort: 9092}

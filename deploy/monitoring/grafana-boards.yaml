@@ -1,4 +1,4 @@
-# Where Grafana finds its boards.
+# The directory from which Grafana loads dashboards.
 apiVersion: 1
 providers:
   - name: moldau

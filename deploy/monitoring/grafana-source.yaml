@@ -1,4 +1,4 @@
-# Where Grafana asks.
+# Grafana's Prometheus data source.
 apiVersion: 1
 datasources:
   - name: Prometheus

@@ -1,9 +1,9 @@
-# The nodes of deploy/kubernetes/moldau.yaml, watched by the operator of Prometheus and by Grafana as the chart
-# kube-prometheus-stack sets them up:
+# Monitors the nodes of deploy/kubernetes/moldau.yaml with the Prometheus Operator and Grafana, as installed by the
+# kube-prometheus-stack chart:
 #   kubectl apply -k deploy/monitoring
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-# The name under which the chart was installed: its operator looks at what bears that label.
+# The chart's release name. The Prometheus Operator selects only resources with this label.
 labels:
   - pairs: {release: kube-prometheus-stack}
 resources:

@@ -1,4 +1,4 @@
-# What somebody should look at. docs/operations.md says what to do.
+# Alerting rules for Moldau. docs/operations.md describes how to respond to each alert.
 groups:
   - name: moldau
     rules:
@@ -7,76 +7,76 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is down or cannot be scraped"
 
       - alert: MoldauNoController
         expr: (sum(kafka_controller_kafkacontroller_activecontrollercount) or vector(0)) != 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} controllers instead of one: the metadata cannot be changed"
+          summary: "{{ $value }} active controllers instead of one: metadata cannot be changed"
 
       - alert: MoldauPartitionsOffline
         expr: sum(kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partitions have no leader: nobody can write or read them"
+          summary: "{{ $value }} partitions are offline: they have no leader and cannot be written or read"
 
       - alert: MoldauTooFewInSync
         expr: sum by (topic) (kafka_cluster_partition_underminisr) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.topic }}: fewer replicas in sync than min.insync.replicas, acks=all is refused"
+          summary: "{{ $labels.topic }}: partitions are under min ISR; produce requests with acks=all are rejected"
 
       - alert: MoldauUnderReplicated
         expr: sum(kafka_server_replicamanager_underreplicatedpartitions) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} partitions have a replica out of sync"
+          summary: "{{ $value }} partitions are under-replicated"
 
       - alert: MoldauUncleanLeader
-        # What happened before a node was first scraped is no increase.
+        # increase() misses events before a node's first scrape; the second clause covers them.
         expr: >
           increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m]) > 0
           or kafka_controller_controllerstats_uncleanleaderelections_total > 0
           and on (job, instance) time() - process_start_time_seconds < 600
         labels: {severity: critical}
         annotations:
-          summary: "A replica leads that may lack committed records"
+          summary: "Unclean leader election: committed records may have been lost"
 
       - alert: MoldauDiskFailed
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }}: {{ $value }} data directories have failed"
+          summary: "{{ $labels.instance }}: {{ $value }} log directories are offline"
 
       - alert: MoldauDiskFull
         expr: moldau_disk_full > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }}: {{ $labels.directory }} is full, producers are refused"
+          summary: "{{ $labels.instance }}: {{ $labels.directory }} is full; produce requests are rejected"
 
       - alert: MoldauDiskFilling
         expr: moldau_disk_free_bytes < 3 * moldau_disk_min_free_bytes
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: {{ $labels.directory }} has {{ $value | humanize1024 }}B left"
+          summary: "{{ $labels.instance }}: {{ $labels.directory }} has {{ $value | humanize1024 }}B free"
 
       - alert: MoldauCertificateEnds
         expr: moldau_certificate_days_left < 30
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: the certificate of {{ $labels.listener }} holds for {{ $value }} days"
+          summary: "{{ $labels.instance }}: the certificate of {{ $labels.listener }} expires in {{ $value }} days"
 
       - alert: MoldauClusterPortUnprotected
         expr: moldau_cluster_port_unprotected > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }}: the port between nodes accepts unauthenticated connections"
+          summary: "{{ $labels.instance }}: the inter-node port accepts unauthenticated connections"
 
       - alert: MoldauLogDamaged
         expr: >
@@ -84,13 +84,13 @@ groups:
           or moldau_log_damages_total > 0 and on (job, instance) time() - process_start_time_seconds < 3600
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: damaged records were found on a disk"
+          summary: "{{ $labels.instance }}: corrupt records were detected on disk"
 
       - alert: MoldauStrayPartitions
         expr: moldau_log_stray_partitions > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: {{ $value }} partition directories were set aside"
+          summary: "{{ $labels.instance }}: {{ $value }} stray partition directories were moved aside instead of deleted"
 
       - alert: MoldauDescriptorsRunOut
         expr: >
@@ -99,21 +99,21 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} files and connections open, close to its limit"
+          summary: "{{ $labels.instance }} has {{ $value }} open file descriptors or connections, over 80% of its limit"
 
       - alert: MoldauBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.3
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: the partitions' threads have little time left"
+          summary: "{{ $labels.instance }}: the partition threads (num.io.threads) are less than 30% idle"
 
-      # Tools that read a topic once leave such groups behind.
+      # Excludes the temporary groups of console consumers.
       - alert: MoldauOffsetsExpire
         expr: moldau_consumergroup_offsets_expire_seconds{consumergroup!~"console-consumer-.*"} >= 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.consumergroup }} loses its place in {{ $value | humanizeDuration }}: no member reads on"
+          summary: "Committed offsets of {{ $labels.consumergroup }} expire in {{ $value | humanizeDuration }}: no member is consuming"
 
       - alert: MoldauGroupBehind
         expr: >
@@ -122,4 +122,4 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
+          summary: "{{ $labels.consumergroup }} has a lag of {{ $value | humanizeDuration }} on {{ $labels.topic }}"

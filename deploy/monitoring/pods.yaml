@@ -5,7 +5,7 @@ metadata:
 spec:
   selector:
     matchLabels: {app: moldau}
-  # The rules and the board know the nodes as the job `moldau`.
+  # The alert rules and the dashboard expect the job name `moldau`.
   jobLabel: app
   podMetricsEndpoints:
     - port: admin

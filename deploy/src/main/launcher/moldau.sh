@@ -1,19 +1,20 @@
 #!/bin/sh
-# Moldau in one file: this script finds a Java and fits it to the machine; the jar that it runs follows it in the file.
+# The launcher of the single-file executable: finds a Java runtime, sizes the JVM for the machine and runs the jar that
+# is appended to this script.
 #
-# Exit status 7: no Java that is recent enough. All others are the command's own; README.md lists them.
+# Exit status 7 means that no supported Java version was found. README.md lists the other statuses.
 #
-#   MOLDAU_JAVA_HOME     the Java to use, before JAVA_HOME, PATH and the usual folders
-#   MOLDAU_JAVA_FOLDERS  folders of Javas to look into, in place of the usual ones
-#   MOLDAU_JVM_OPTS      more options for it, after our own
-#   KAFKA_OPTS           the same, before those; KAFKA_OPTS_FILE names a file that has them
-#   KAFKA_HEAP_OPTS      the heap, in place of what is derived from the machine's memory
-#   CLASSPATH            jars of plug-ins, searched after Moldau's own classes
-#   MOLDAU_AOT=off       neither use nor make the file that shortens the start
+#   MOLDAU_JAVA_HOME     the Java installation to use; takes precedence over JAVA_HOME, PATH and the default directories
+#   MOLDAU_JAVA_FOLDERS  directories to search for Java installations instead of the default ones
+#   MOLDAU_JVM_OPTS      additional JVM options, passed after the launcher's own
+#   KAFKA_OPTS           additional JVM options, passed before MOLDAU_JVM_OPTS; KAFKA_OPTS_FILE reads them from a file
+#   KAFKA_HEAP_OPTS      heap options; replace those derived from the machine's memory
+#   CLASSPATH            plug-in jars, searched after Moldau's own classes
+#   MOLDAU_AOT=off       neither use nor create the AOT cache, which shortens startup
 
-java_wanted=25
+java_min_version=25
 
-# Sets java_bin and java_id, and succeeds, when the folder $1 holds a Java that is recent enough.
+# Sets java_bin and java_id and succeeds if directory $1 contains a supported Java version.
 try_java() {
     [ -x "$1/bin/java" ] || return 1
     version='' vendor='' arch='' runtime=''
@@ -31,12 +32,12 @@ try_java() {
     fi
     version=${version#\"}
     major=${version%%[!0-9]*}
-    [ "${major:-0}" -ge "$java_wanted" ] || return 1
+    [ "${major:-0}" -ge "$java_min_version" ] || return 1
     java_bin=$1/bin/java
     java_id="${runtime:-$version}-$vendor-$arch"
 }
 
-# The folder of the java on the PATH, whatever links lead there.
+# Tries the installation of the java on the PATH, following symbolic links.
 try_path() {
     found=$(command -v java) || return 1
     found=$(readlink -f "$found" 2>/dev/null) || return 1
@@ -48,20 +49,20 @@ find_java() {
         [ -n "$home" ] && try_java "$home" && return
     done
     try_path && return
-    usual_folders="/usr/lib/jvm /usr/java /opt /opt/* /usr/local /usr/local/java $HOME/.sdkman/candidates/java
+    default_dirs="/usr/lib/jvm /usr/java /opt /opt/* /usr/local /usr/local/java $HOME/.sdkman/candidates/java
         $HOME/.jdks $HOME/.local/share/mise/installs/java /Library/Java/JavaVirtualMachines
         $HOME/Library/Java/JavaVirtualMachines /opt/homebrew/opt /home/linuxbrew/.linuxbrew/opt"
     # shellcheck disable=SC2086
-    for home in $(printf '%s/* ' ${MOLDAU_JAVA_FOLDERS-$usual_folders}); do
+    for home in $(printf '%s/* ' ${MOLDAU_JAVA_FOLDERS-$default_dirs}); do
         [ -d "$home/Contents/Home" ] && home=$home/Contents/Home
         try_java "$home" && return
     done
-    echo "moldau: needs Java $java_wanted or later and found none in JAVA_HOME, on the PATH or in the usual folders;" \
-        "install one (a JRE is enough) or set MOLDAU_JAVA_HOME to where it is." >&2
+    echo "moldau: needs Java $java_min_version or later, but none was found in JAVA_HOME, on the PATH or in the default directories;" \
+        "install one (a JRE is enough) or set MOLDAU_JAVA_HOME to its directory." >&2
     exit 7
 }
 
-# Takes the limit in file $1 where it is lower than memory_mb. Sixteen digits and more mean no limit.
+# Lowers memory_mb to the limit in file $1. A value of 16 or more digits means no limit.
 lower_memory_to() {
     [ -r "$1" ] && read -r limit <"$1" || return 0
     case $limit in
@@ -71,7 +72,7 @@ lower_memory_to() {
     return 0
 }
 
-# Sets memory_mb: what this process may use, by the machine and by every cgroup that it is in.
+# Sets memory_mb to the lowest of the machine's memory and the limits of this process's cgroups.
 find_memory() {
     memory_mb=2048
     if [ -r /proc/meminfo ]; then
@@ -96,13 +97,13 @@ find_memory() {
     done </proc/self/cgroup
 }
 
-# Prints $1, or the nearest of $2 and $3 when it is outside of them.
+# Prints $1, clamped to the range from $2 to $3.
 clamp() {
     if [ "$1" -lt "$2" ]; then echo "$2"; elif [ "$1" -gt "$3" ]; then echo "$3"; else echo "$1"; fi
 }
 
-# A broker lives for months: a quarter of the memory for the heap, so that the rest is page cache, and back to the
-# system what it does not use.
+# A broker is long-running. Its heap is limited to a quarter of the memory, which leaves the rest for the page cache, and
+# unused heap is returned to the operating system.
 broker_options() {
     find_memory
     heap=$(clamp $((memory_mb / 4)) 64 2048)
@@ -112,35 +113,36 @@ broker_options() {
     options="$options -XX:+ExitOnOutOfMemoryError -XX:ReservedCodeCacheSize=64m -Dmoldau.memory=$memory_mb"
 }
 
-# A command lives for a second: the quick compiler is enough.
+# Other commands are short-lived, so the C1 compiler is sufficient.
 tool_options() {
     options='-Xms16m -Xmx512m -XX:TieredStopAtLevel=1'
 }
 
-# The simulation computes for hours, and keeps nothing from one seed to the next.
+# The simulation is CPU-bound for hours and retains nothing between seeds.
 simulation_options() {
     options='-Xms256m -Xmn192m -Xmx1g -XX:MaxJavaStackTraceDepth=12'
     [ -d /sys/kernel/mm/transparent_hugepage ] && options="$options -XX:+UseTransparentHugePages"
 }
 
-# Sets aot to the start-up cache to use, and MOLDAU_AOT_FILE to where the process may put one for the next time.
+# Sets aot to the AOT cache to use, and MOLDAU_AOT_FILE to the path at which the process may create one for later starts.
 find_aot() {
     aot=''
     [ "$MOLDAU_AOT" = off ] && return
     cache=${XDG_CACHE_HOME:-$HOME/.cache}/moldau
     stamp=$(stat -Lc '%s-%Y' "$self" 2>/dev/null || stat -Lf '%z-%m' "$self")
-    made="$cache/$(printf '%s' "$java_id-$stamp" | tr -cd 'A-Za-z0-9.+_-').aot"
-    # One made here fits this Java and this file; the one beside the file fits those that it was packaged with.
-    if [ -r "$made" ]; then
-        aot=$made
+    local_aot="$cache/$(printf '%s' "$java_id-$stamp" | tr -cd 'A-Za-z0-9.+_-').aot"
+    # A locally created cache matches this JVM and executable. The one next to the executable matches only the JVM and
+    # executable that it was packaged with.
+    if [ -r "$local_aot" ]; then
+        aot=$local_aot
     else
         [ -r "${self%/*}/moldau.aot" ] && aot=${self%/*}/moldau.aot
-        export MOLDAU_AOT_FILE="$made"
+        export MOLDAU_AOT_FILE="$local_aot"
     fi
 }
 
-# Java decodes arguments, variables and file names by the locale. In the C locale, which also stands in for one that is
-# not installed, every character beyond ASCII would be lost, that of a password too.
+# Java decodes arguments, environment variables and file names with the locale's charset. In the C locale, which is also
+# the fallback for a locale that is not installed, non-ASCII characters would be lost, including those in passwords.
 use_utf8_in_c_locale() {
     case $(locale charmap 2>&1) in
         ANSI_X3.4* | *ASCII | *locale*) export LC_ALL=C.UTF-8 ;;
@@ -161,16 +163,16 @@ find_java
 use_utf8_in_c_locale
 read_kafka_opts
 
-# The two properties spare every start a fifth of its work: reflection that makes no classes for its few calls, and no
-# JFR events of Netty's own (a recording that wants them sets io.netty.jfr.enabled=true).
+# The two system properties save a fifth of the startup work: reflection generates no classes for its few calls, and
+# Netty's JFR events are disabled (set io.netty.jfr.enabled=true to record them).
 common="-XX:+UseCompactObjectHeaders -XX:-UsePerfData
     -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.jfr.enabled=false
     --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
 terminal=false
 [ -t 1 ] && terminal=true
-# glibc's one arena per thread would cost tens of megabytes.
+# glibc's default of one malloc arena per thread would cost tens of megabytes.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
-# The system's own sentences are in English, as all of the log: people search it for them.
+# Keep operating system error messages in English, like the rest of the log, so that they can be searched for.
 export LANGUAGE=C
 case "$1 $2" in
     'start '* | '--train '*) broker_options ;;
@@ -178,21 +180,21 @@ case "$1 $2" in
     *) tool_options ;;
 esac
 [ "$1" = --train ] && KAFKA_OPTS='' MOLDAU_JVM_OPTS=''
-# The JVM does not start with two collectors.
+# The JVM does not start if two garbage collectors are selected.
 case "$options $KAFKA_OPTS $MOLDAU_JVM_OPTS" in
     *-XX:+UseG1GC* | *-XX:+UseZGC* | *-XX:+UseParallelGC* | *-XX:+UseShenandoahGC*) ;;
     *) common="-XX:+UseSerialGC $common" ;;
 esac
 if [ "$1" = --train ]; then
-    folder=$(mktemp -d) || exit 1
+    work_dir=$(mktemp -d) || exit 1
     # shellcheck disable=SC2086
-    "$java_bin" $common $options "-XX:AOTCacheOutput=$2" -Xlog:disable -cp "$self" io.moldau.cli.Training "$folder"
+    "$java_bin" $common $options "-XX:AOTCacheOutput=$2" -Xlog:disable -cp "$self" io.moldau.cli.Training "$work_dir"
     status=$?
-    rm -rf "$folder"
+    rm -rf "$work_dir"
     exit $status
 fi
 find_aot
-set -f # Options are split at blanks, but are no file patterns.
+set -f # Options are split at white space but must not be expanded as globs.
 # shellcheck disable=SC2086
 exec "$java_bin" $common $options ${aot:+"-XX:AOTCache=$aot" "-Dmoldau.aot=$aot"} -XX:AOTMode=auto -Xlog:disable \
     "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $KAFKA_OPTS $MOLDAU_JVM_OPTS \

@@ -15,12 +15,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/// Puts the launcher script and the jar of everything into one executable file: a zip file is read from its end, so that
-/// what stands before it does not matter.
+/// Concatenates the launcher script and the shaded jar into one executable file. A zip file is read
+/// from its end, so the leading script does not affect it.
 ///
-/// On the way it brings classes of old Java releases (picocli is compiled for Java 5) to a format with stack maps. Only
-/// such classes can go into the start-up cache; read from the jar they would be a third of a start. For the cache's
-/// sake it also writes out [TypeSwitches].
+/// Classes compiled for old Java releases (picocli targets Java 5) are converted to a format with
+/// stack maps. The AOT cache accepts only such classes, and loading them from the jar would take a
+/// third of the startup time. Type switches are also rewritten for the cache; see [TypeSwitches].
 ///
 ///     java Assemble.java SCRIPT JAR EXECUTABLE COMPRESSION
 class Assemble {
@@ -30,16 +30,16 @@ class Assemble {
 
     static void main(String[] args) throws IOException {
         var executable = Path.of(args[2]);
-        var begun = executable.resolveSibling(executable.getFileName() + ".new");
+        var temporary = executable.resolveSibling(executable.getFileName() + ".new");
         try (var jar = new ZipFile(args[1]);
-                var out = Files.newOutputStream(begun)) {
+                var out = Files.newOutputStream(temporary)) {
             Files.copy(Path.of(args[0]), out);
             copy(jar, out, Integer.parseInt(args[3]));
         }
-        Files.setPosixFilePermissions(begun, PosixFilePermissions.fromString("rwxr-xr-x"));
-        // Only whole: whoever finds it runs it.
+        Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
+        // Rename atomically, so that a partially written executable is never run.
         Files.move(
-                begun,
+                temporary,
                 executable,
                 StandardCopyOption.ATOMIC_MOVE,
                 StandardCopyOption.REPLACE_EXISTING);
@@ -55,27 +55,25 @@ class Assemble {
         zip.setLevel(compression);
         for (var entry : Collections.list(jar.entries())) {
             var copied = new ZipEntry(entry.getName());
-            copied.setTimeLocal(
-                    entry
-                            .getTimeLocal()); // As it was: two builds of one commit are the same
-                                              // bytes.
+            // Keep the timestamp, so that the build is reproducible.
+            copied.setTimeLocal(entry.getTimeLocal());
             zip.putNextEntry(copied);
             byte[] bytes = jar.getInputStream(entry).readAllBytes();
-            zip.write(entry.getName().endsWith(".class") ? quick(classes, bytes) : bytes);
+            zip.write(entry.getName().endsWith(".class") ? prepareForAot(classes, bytes) : bytes);
         }
         zip.finish();
     }
 
-    private static byte[] quick(ClassFile classes, byte[] bytes) {
+    private static byte[] prepareForAot(ClassFile classes, byte[] bytes) {
         int major = (bytes[6] & 0xff) << 8 | bytes[7] & 0xff;
         if (major >= OLDEST_WITH_TYPE_SWITCHES) {
             return TypeSwitches.writtenOut(classes, bytes);
         }
-        return major >= OLDEST_WITH_STACK_MAPS ? bytes : modern(classes, bytes);
+        return major >= OLDEST_WITH_STACK_MAPS ? bytes : addStackMaps(classes, bytes);
     }
 
-    private static byte[] modern(ClassFile classes, byte[] bytes) {
-        // Each body is written anew, or it would be copied as it is, without stack maps.
+    private static byte[] addStackMaps(ClassFile classes, byte[] bytes) {
+        // Rewrite every method body; an untouched body would be copied without stack maps.
         ClassTransform newBodies =
                 ClassTransform.transformingMethodBodies((code, element) -> code.with(element));
         ClassTransform newFormat =
@@ -89,7 +87,7 @@ class Assemble {
         return classes.transformClass(classes.parse(bytes), newFormat.andThen(newBodies));
     }
 
-    /// Which class extends which, as far as stack maps need to know.
+    /// Returns a resolver for the class hierarchy, which stack map generation needs.
     private static ClassHierarchyResolver hierarchyIn(ZipFile jar) {
         return ClassHierarchyResolver.ofResourceParsing(
                         (ClassDesc name) -> {

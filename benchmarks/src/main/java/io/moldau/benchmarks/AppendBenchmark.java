@@ -19,10 +19,11 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// The leader's path: one batch of 16 KB from memory, checked, stamped, written to the page cache.
+/// Measures a leader append: a 16 KB batch in memory is validated, assigned its offsets and written
+/// to the page cache.
 ///
-/// Each iteration has a log of its own, so that what is measured includes fresh pages of the page
-/// cache, as a broker needs them; giving them back is not measured.
+/// Each iteration uses a new log, so the result includes allocating page cache pages, as on a
+/// broker. Freeing them is not measured.
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 4, time = 2)
@@ -68,7 +69,7 @@ public class AppendBenchmark {
         });
     }
 
-    /// As producers send them: the first offset is 0, the sequence goes on.
+    /// Resets the batches to what a producer sends: base offset 0 and the next sequence numbers.
     @Setup(Level.Invocation)
     public void renew() {
         CpuProfiler.exempt(() -> {

@@ -11,7 +11,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/// Record batches as a producer sends them: 16 KB, not compressed.
+/// Builds uncompressed 16 KB record batches, as a producer sends them.
 final class Batches {
     static final int BATCH_BYTES = 16 * 1024;
     static final long PRODUCER_ID = 4711;
@@ -24,7 +24,7 @@ final class Batches {
 
     private Batches() {}
 
-    /// How many records of that size a producer puts into one batch.
+    /// Returns the number of records of this size that fit into one batch.
     static int recordsPerBatch(int valueBytes) {
         return Math.max(1, (BATCH_BYTES - HEADER_BYTES) / (valueBytes + RECORD_OVERHEAD_BYTES));
     }
@@ -40,7 +40,7 @@ final class Batches {
         return built(made, idempotent);
     }
 
-    /// A batch whose records' keys are drawn from `keys`.
+    /// Builds a batch whose record keys are chosen at random from `keys` distinct values.
     static ByteBuffer keyed(Random random, int keys, int records, int valueBytes, long nowMs) {
         var made = new SimpleRecord[records];
         for (int i = 0; i < records; i++) {
@@ -67,7 +67,7 @@ final class Batches {
                 .buffer();
     }
 
-    /// A batch of an idempotent producer gets its place in the producer's sequence.
+    /// Sets the base sequence of an idempotent producer's batch and recomputes its CRC.
     static void renumber(ByteBuffer batch, int baseSequence, CRC32C crc) {
         batch.putInt(BASE_SEQUENCE_AT, baseSequence);
         int limit = batch.limit();

@@ -26,9 +26,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// Compacts 400 MB in segments of 100 MB, records of 16 and 100 bytes, from nothing compacted to
-/// all but the last segment. Both sides with Kafka's default memory: 128 MB for keys, 256 KB to
-/// read and to write through.
+/// Compacts all but the active segment of a 400 MB log that has never been compacted. Segments are
+/// 100 MB, keys 16 bytes and values 100 bytes. Both implementations use Kafka's default memory: a
+/// 128 MB offset map and 256 KB I/O buffers.
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 @Warmup(iterations = 3)
@@ -47,7 +47,8 @@ public class CompactionBenchmark {
     private static final double LOAD_FACTOR = 0.9;
     private static final long SEED = 42;
 
-    /// Half a million: of seven records one stays. Four million: few have a successor.
+    /// The number of distinct keys. With 500,000, one record in seven is retained; with 4,000,000,
+    /// most records are.
     @Param({"500000", "4000000"})
     public int keys;
 

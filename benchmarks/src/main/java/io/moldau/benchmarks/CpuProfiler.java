@@ -12,14 +12,15 @@ import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.ScalarResult;
 
-/// Nanoseconds of processor time that the measuring thread spends on an operation, the kernel's
-/// part included. Where others use the machine too, it says more than the clock on the wall.
+/// Reports the CPU time of the benchmark thread per operation, in nanoseconds, including kernel
+/// time. On a shared machine this is more reliable than wall-clock time.
 public final class CpuProfiler implements InternalProfiler {
     private static final LongAdder EXEMPT_NANOS = new LongAdder();
 
     private long startNanos;
 
-    /// Runs what the measuring thread has to do and is not to be charged for.
+    /// Runs setup or teardown work on the benchmark thread and excludes its CPU time from the
+    /// result.
     static void exempt(Runnable preparation) {
         var threads = ManagementFactory.getThreadMXBean();
         long begin = threads.getCurrentThreadCpuTime();
@@ -29,7 +30,7 @@ public final class CpuProfiler implements InternalProfiler {
 
     @Override
     public String getDescription() {
-        return "processor time of the measuring thread";
+        return "CPU time of the benchmark thread";
     }
 
     @Override

@@ -5,12 +5,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A partition's folder with the same records for both sides: Kafka's file format is ours.
+/// A partition directory filled with records. Both implementations can open it, because they use
+/// the same file format.
 ///
-/// @param records in each batch
-/// @param batchBytes of each batch, all of one size
-/// @param endOffset where the log ends
-/// @param firstTimestampMs of the first batch; each has one millisecond more than the one before it
+/// @param records the number of records per batch
+/// @param batchBytes the size of every batch
+/// @param endOffset the log end offset
+/// @param firstTimestampMs the timestamp of the first batch; it increases by 1 ms per batch
 record FilledLog(Path root, int records, int batchBytes, long endOffset, long firstTimestampMs) {
     static FilledLog write(String name, long bytes, int recordBytes) {
         var root = Folders.make(name);
@@ -34,7 +35,8 @@ record FilledLog(Path root, int records, int batchBytes, long endOffset, long fi
         return root.resolve(OurLog.PARTITION.toString());
     }
 
-    /// Takes away everything but the records: no index, no checkpoint, no mark of a clean stop.
+    /// Deletes the indexes, checkpoints and clean shutdown marker, so that opening the log requires
+    /// a full recovery.
     void forgetAllButRecords() {
         try (var paths = Files.walk(root)) {
             for (var path : paths.filter(Files::isRegularFile).toList()) {

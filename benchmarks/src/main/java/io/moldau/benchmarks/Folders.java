@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 
-/// Folders that come and go. `-Dbench.dir=` says on which disk.
+/// Creates, copies and deletes temporary directories. `-Dbench.dir=` sets their parent directory.
 final class Folders {
     private Folders() {}
 

@@ -18,7 +18,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 
-/// One partition of Apache Kafka's, opened as its broker does.
+/// An Apache Kafka partition log, opened as a Kafka broker opens it.
 record KafkaLog(KafkaScheduler scheduler, BrokerTopicStats stats, UnifiedLog log)
         implements MeasuredLog {
     private static final int TXN_TIMEOUT_MS = 900_000;
@@ -29,7 +29,7 @@ record KafkaLog(KafkaScheduler scheduler, BrokerTopicStats stats, UnifiedLog log
         return open(root, Map.of(), true);
     }
 
-    /// @param clean whether it was closed in order
+    /// @param clean whether the last shutdown was clean
     static KafkaLog open(Path root, Map<String, String> config, boolean clean) {
         try {
             var folder = Files.createDirectories(root.resolve(OurLog.PARTITION.toString()));

@@ -16,8 +16,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// From an offset, or from a time, to a place in a segment of 512 MB: anywhere in it, or among the
-/// last few hundred batches, where most readers are.
+/// Measures the lookup of a file position by offset or timestamp in a 512 MB segment. The target is
+/// anywhere in the segment, or in the last 200 batches, where most consumers read.
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 2)

@@ -3,9 +3,10 @@ package io.moldau.benchmarks;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// One partition's log, of whichever side, with what both are asked to do.
+/// The partition log operations that are measured for both implementations.
 interface MeasuredLog extends AutoCloseable {
-    /// Opens the partition in the folder `root`, or makes it; it was closed in order, if ever.
+    /// Opens or creates the partition in the directory `root`. An existing log must have been
+    /// closed cleanly.
     static MeasuredLog open(Side side, Path root) {
         return switch (side) {
             case MOLDAU -> OurLog.open(root);
@@ -13,8 +14,8 @@ interface MeasuredLog extends AutoCloseable {
         };
     }
 
-    /// A copy where this side's broker has a batch when its log is called: ours outside the heap,
-    /// as it came from the socket, Kafka's on the heap.
+    /// Copies a batch to the kind of memory in which each broker passes it to its log: the direct
+    /// buffer of the socket read for Moldau, the heap for Kafka.
     static ByteBuffer place(Side side, ByteBuffer batch) {
         return switch (side) {
             case MOLDAU -> Batches.direct(batch);
@@ -22,15 +23,16 @@ interface MeasuredLog extends AutoCloseable {
         };
     }
 
-    /// As the leader does, checks included.
+    /// Appends as the leader, including validation.
     void append(ByteBuffer batch, long nowMs);
 
-    /// From an offset to a stretch of a file, at least one batch. Returns its bytes.
+    /// Finds the file slice that starts at an offset and has at least one batch. Returns its size
+    /// in bytes.
     ///
-    /// @param target what the stretch is copied to, as far as there is room; null for no copy
+    /// @param target receives as much of the slice as fits; null to skip the copy
     int read(long offset, int maxBytes, ByteBuffer target);
 
-    /// The first record that is not older.
+    /// Returns the first record whose timestamp is at least `timestampMs`.
     Object offsetFor(long timestampMs);
 
     @Override

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/// One partition of ours in a directory of its own.
+/// A Moldau partition log in its own log directory.
 record OurLog(LogDirectory directory, PartitionLog log) implements MeasuredLog {
     static final TopicPartition PARTITION = new TopicPartition("bench", 0);
     static final Uuid TOPIC_ID = new Uuid(3, 5);
@@ -49,7 +49,7 @@ record OurLog(LogDirectory directory, PartitionLog log) implements MeasuredLog {
         return log.offsetForTimestamp(timestampMs);
     }
 
-    /// Lets go of it without waiting for the disk; what was appended is about to be removed.
+    /// Closes the log without flushing it, because its files are about to be deleted.
     @Override
     public void close() {
         directory.abandonLog(log);

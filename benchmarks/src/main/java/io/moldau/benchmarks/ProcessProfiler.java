@@ -22,15 +22,15 @@ import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.ScalarResult;
 
-/// What an operation costs the whole process, for work that goes from thread to thread: processor
-/// time, allocated bytes, and how often a thread of which kind woke up for it (on Linux).
+/// Reports the cost of an operation for the whole process, for work that spans threads: CPU time,
+/// allocated bytes and, on Linux, wake-ups per kind of thread.
 public final class ProcessProfiler implements InternalProfiler {
-    /// `"name" #12 [4711] …` is how the JVM lists a thread and the system's number of it.
+    /// Matches a thread's name and native id in a thread dump: `"name" #12 [4711] …`.
     private static final Pattern THREAD =
             Pattern.compile("^\"(.*)\" (?:#\\d+ )?\\[(\\d+)]", Pattern.MULTILINE);
 
-    /// What tells threads of one kind from each other: numbers, and the names that Ratis puts
-    /// first.
+    /// Matches the parts of a name that differ between threads of one kind: numbers and Ratis's
+    /// prefixes.
     private static final Pattern OWN =
             Pattern.compile("^\\S+@group-\\w+(->\\S+?(?=-[A-Z]))?-|[\\d#]+");
 
@@ -42,7 +42,7 @@ public final class ProcessProfiler implements InternalProfiler {
 
     @Override
     public String getDescription() {
-        return "processor time, allocations and wake-ups of the whole process";
+        return "CPU time, allocations and wake-ups of the whole process";
     }
 
     @Override
@@ -89,7 +89,7 @@ public final class ProcessProfiler implements InternalProfiler {
         return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
     }
 
-    /// How often each thread has waited and gone on, by the system's number of it.
+    /// Returns the number of voluntary context switches of each thread, by native thread id.
     private static Map<Long, Long> wakes() {
         var tasks = Path.of("/proc/self/task");
         var wakes = new HashMap<Long, Long>();

@@ -34,11 +34,11 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// Offset commits through the metadata quorum alone, without clients: all voters in this process,
-/// over loopback, each with a log of its own on the disk. Every voter brings its share of the
-/// commits, as the coordinators of a cluster do.
+/// Measures offset commits through the metadata quorum, without clients. All voters run in this
+/// process and communicate over loopback, each with its own log on disk. Commits are submitted
+/// evenly on all voters, as the coordinators of a cluster submit them.
 ///
-/// An operation is one commit. [ProcessProfiler] says what it costs all nodes together.
+/// An operation is one commit. [ProcessProfiler] reports its total cost on all nodes.
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 3, time = 4)
@@ -55,7 +55,7 @@ public class QuorumBenchmark {
     @Param({"3", "1"})
     public int voters;
 
-    /// Commits that wait for their answer at a time, of all nodes together.
+    /// The number of commits in flight, over all nodes.
     @Param({"8", "64"})
     public int underWay;
 
@@ -70,7 +70,8 @@ public class QuorumBenchmark {
     public void start() throws IOException {
         folder = Folders.make("quorum");
         nodes = QuorumNodes.start(folder, voters);
-        // At the end of the process, since the last figures are read only after the last tear-down.
+        // Stop the nodes at JVM exit, because the profilers take their last readings after the last
+        // teardown.
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
         var first = nodes.all().getFirst();
         decide(first, new NameCluster(QuorumNodes.CLUSTER));

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/// The voters of one metadata quorum in this process, with the connections between them.
+/// The voters of one metadata quorum and their peer connections, all in this process.
 record QuorumNodes(List<MetadataQuorum> all, List<PeerServer> servers, List<PeerChannels> channels)
         implements AutoCloseable {
     static final String CLUSTER = "measured";

@@ -17,11 +17,12 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// Consumers that go on where they stopped, over and over through 256 MB: from an offset to a
-/// stretch of a file, as a fetch has it, and with `copied` its bytes from the page cache to memory.
+/// Measures sequential reads that cycle through a 256 MB log. Each read resolves an offset to a
+/// file slice, as a fetch does. With `copied`, it also copies the bytes from the page cache to
+/// memory.
 ///
-/// With several `readers` they take turns, each at a place of its own, so that what the log
-/// remembers of the last read is of use to few of them.
+/// Multiple `readers` alternate, each at a different offset, so few of them benefit from the log's
+/// cached read positions.
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 2)
@@ -68,7 +69,8 @@ public class ReadBenchmark {
         filled.remove();
     }
 
-    /// Asks next for what did not come whole.
+    /// Reads once. The reader's next read starts at the first batch that was not returned
+    /// completely.
     @Benchmark
     public long read() {
         turn = turn + 1 < readers ? turn + 1 : 0;

@@ -16,8 +16,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// Opens a segment of 1 GB of which nothing is known but its bytes: all is read, each checksum is
-/// computed, the indexes are written anew.
+/// Measures the recovery of a 1 GB segment that has no indexes or checkpoints: every batch is read,
+/// its CRC is verified and the indexes are rebuilt.
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 @Warmup(iterations = 2)

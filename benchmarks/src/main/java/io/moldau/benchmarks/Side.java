@@ -1,6 +1,6 @@
 package io.moldau.benchmarks;
 
-/// Whose log is measured.
+/// The log implementation that a benchmark measures.
 public enum Side {
     MOLDAU,
     KAFKA

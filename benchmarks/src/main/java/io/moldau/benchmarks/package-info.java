@@ -1,9 +1,8 @@
-/// Our log beside Apache Kafka's own log classes: the same batches, the same machine, one thread.
-/// And the metadata quorum alone.
+/// JMH benchmarks that compare Moldau's partition log with Apache Kafka's log classes, using the
+/// same batches on one thread, and that measure the metadata quorum in isolation.
 ///
-/// What lives here: one class per question, and what builds the data for both sides. What it may
-/// touch: the public types of log and quorum, and those of `kafka-storage`; nothing of this is
-/// shipped. Who calls it: JMH, by the command in CONTRIBUTING.
+/// The package uses the public types of `log`, `quorum` and `kafka-storage`, and is not shipped.
+/// CONTRIBUTING.md has the commands that run it.
 @NullMarked
 package io.moldau.benchmarks;
 

@@ -21,10 +21,10 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A member of a group of KIP-848 that reads nothing, so that thousands fit into one process.
+/// A consumer group member (KIP-848) that does not fetch, so that thousands fit into one process.
 ///
-/// It reports as Kafka's own consumer does: at once when it has followed a change of its
-/// assignment, else when the coordinator asked it to. Then and when it commits a position.
+/// It heartbeats as Kafka's consumer does: immediately to acknowledge a new assignment, otherwise
+/// at the interval that the coordinator returns. It can also commit offsets periodically.
 final class BareMember {
     private static final short HEARTBEAT_VERSION = 1;
     private static final short COMMIT_VERSION = 9;
@@ -32,10 +32,10 @@ final class BareMember {
     private static final long RETRY_MS = 100;
     private static final int LEAVING = -1;
 
-    /// What all members of a run have in common.
+    /// The state that all members of a run share.
     ///
-    /// @param topics by id, as the coordinator names them
-    /// @param commitMs 0 for members that never commit
+    /// @param topics topic names by topic id
+    /// @param commitMs the commit interval; 0 to disable commits
     record Company(
             InetSocketAddress broker,
             Map<Uuid, String> topics,
@@ -58,7 +58,7 @@ final class BareMember {
 
     private record Partition(Uuid topicId, int index) {}
 
-    /// @param firstCommitMs after how long it commits for the first time
+    /// @param firstCommitMs the delay before the first commit
     BareMember(Company company, String group, long firstCommitMs) {
         this.company = company;
         this.group = group;
@@ -66,7 +66,7 @@ final class BareMember {
         this.thread = Thread.ofVirtual().start(this::run);
     }
 
-    /// The epoch whose assignment it has followed; 0 before the first.
+    /// Returns the member epoch of the last assignment that was applied; 0 before the first.
     int epoch() {
         return epoch;
     }
@@ -118,7 +118,9 @@ final class BareMember {
         }
     }
 
-    /// @return whether there is something to report
+    /// Applies the member epoch and assignment of a response.
+    ///
+    /// @return true if the assignment changed and must be acknowledged
     private boolean follow(ConsumerGroupHeartbeatResponseData answer) {
         epoch = answer.memberEpoch();
         if (answer.assignment() == null) {
@@ -134,7 +136,7 @@ final class BareMember {
         return isNews;
     }
 
-    /// Until the next report is due; commits meanwhile where that is due.
+    /// Waits until the next heartbeat is due, and commits offsets if a commit is due before that.
     private void rest(Wire wire, long intervalMs) throws IOException {
         long reportAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMs);
         if (company.commitMs > 0 && commitAtNanos - reportAtNanos < 0) {
@@ -154,7 +156,7 @@ final class BareMember {
         }
     }
 
-    /// Ends early when the member is to leave or to die.
+    /// Sleeps for `ms`, or until the member leaves or is killed.
     private void pause(long ms) {
         try {
             var _ = leaving.await(ms, TimeUnit.MILLISECONDS);
@@ -243,12 +245,12 @@ final class BareMember {
         }
     }
 
-    /// Ends as a killed process does: its connection breaks, and nobody says why.
+    /// Simulates a killed process: the connection closes and the member does not leave the group.
     void kill() {
         thread.interrupt();
     }
 
-    /// Has it leave the group, and waits until it has.
+    /// Leaves the group and waits until the member has stopped.
     void leave() throws InterruptedException {
         leaving.countDown();
         ended.await();

@@ -17,18 +17,22 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 
-/// What groups cost a cluster of one node: many members in one group, or many groups.
+/// Measures the cost of one large group, or of many groups, on a single-node cluster.
 ///
-/// Arguments, each `name=value`: `bootstrap` (127.0.0.1:9092); `pid` of the broker, for its
-/// processor time and memory; `groups` (1) and `members` of each (1000); `topics` (10) and
-/// `partitions` of each (1000); `commit.ms`, how often a member commits (0: never); `seconds` of
-/// quiet that are measured (20); `change`, how many members leave the first group, and come (10; 0:
-/// none).
+/// Arguments have the form `name=value`; defaults are in parentheses.
+///
+/// - `bootstrap` (127.0.0.1:9092): the broker's address
+/// - `pid`: the broker's process id, to measure its CPU time and memory
+/// - `groups` (1), and `members` (1000) per group
+/// - `topics` (10), and `partitions` (1000) per topic
+/// - `commit.ms` (0): each member's commit interval; 0 disables commits
+/// - `seconds` (20): the duration of the steady-state measurement
+/// - `change` (10): the number of members that leave and then join the first group; 0 skips this
 public final class GroupLoad {
     private static final long SETTLES_MS = 120_000;
     private static final int STARTED_AT_A_TIME = 20;
 
-    /// Of processor time in a second, more than a broker without work uses.
+    /// An idle broker uses less than this CPU time per second.
     private static final long BUSY_MS = 100;
 
     private final Options options;
@@ -61,7 +65,7 @@ public final class GroupLoad {
         if (change > 0) {
             load.change(change);
         }
-        System.exit(0); // Thousands of goodbyes would tell nothing new.
+        System.exit(0); // Leaving the groups would measure nothing new.
     }
 
     private static Map<Uuid, String> create(Options options)
@@ -69,7 +73,7 @@ public final class GroupLoad {
         long begun = System.nanoTime();
         var ids = new HashMap<Uuid, String>();
         try (var admin = Admin.create(Map.of("bootstrap.servers", options.bootstrap()))) {
-            // Kafka makes the place for groups when it is first asked for one.
+            // Kafka creates `__consumer_offsets` on the first group request.
             admin.listConsumerGroupOffsets("load").all().get();
             for (int i = 0; i < options.number("topics", 10); i++) {
                 var topic =
@@ -81,11 +85,12 @@ public final class GroupLoad {
                 ids.put(id, topic.name());
             }
         }
-        System.out.printf(Locale.ROOT, "%s topics made in %s ms%n", ids.size(), msSince(begun));
+        System.out.printf(Locale.ROOT, "%s topics created in %s ms%n", ids.size(), msSince(begun));
         return ids;
     }
 
-    /// A broker may go on for long with topics that it has said to be there.
+    /// Waits until the broker is idle. It may keep working on new topics long after it has
+    /// acknowledged their creation.
     private void awaitIdle() throws IOException, InterruptedException {
         long begun = System.nanoTime();
         long beforeMs = 0;
@@ -100,7 +105,7 @@ public final class GroupLoad {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
-    /// Everybody joins.
+    /// Starts all members and waits until the groups are stable.
     private void fill() throws Exception {
         long cpuMs = broker.cpuMs();
         long begun = System.nanoTime();
@@ -115,7 +120,7 @@ public final class GroupLoad {
                 join(group);
                 if (++started % STARTED_AT_A_TIME == 0) {
                     Thread.sleep(
-                            10); // A socket takes only so many at once; others wait for a minute.
+                            10); // Avoids overflowing the listen backlog.
                 }
             }
         }
@@ -123,7 +128,7 @@ public final class GroupLoad {
         awaitSettled();
         System.out.printf(
                 Locale.ROOT,
-                "%s members of %s groups: all there after %s ms, settled %s ms later, broker's CPU %s ms%n",
+                "%s members in %s groups: started in %s ms, stable %s ms later, broker CPU %s ms%n",
                 members * count,
                 count,
                 TimeUnit.NANOSECONDS.toMillis(joined - begun),
@@ -144,14 +149,15 @@ public final class GroupLoad {
         long begun = System.nanoTime();
         while (!groups.stream().allMatch(this::isSettled)) {
             if (msSince(begun) > SETTLES_MS) {
-                throw new IllegalStateException("not settled after " + SETTLES_MS + " ms");
+                throw new IllegalStateException("the groups are not stable after " + SETTLES_MS + " ms");
             }
             Thread.sleep(5);
         }
     }
 
-    /// Whether all are in one epoch, each has its share, and each partition is with somebody. The
-    /// epoch alone does not tell: who comes between two assignments gets it, and no partitions.
+    /// Returns true if all members have the same epoch and a balanced assignment, and every
+    /// partition is owned. The epoch alone is not sufficient: a member that joins between two
+    /// target assignments gets the current epoch and no partitions.
     private boolean isSettled(Deque<BareMember> members) {
         int epoch = members.getFirst().epoch();
         int share = partitionCount / members.size();
@@ -172,11 +178,11 @@ public final class GroupLoad {
         }
         long troubles = company.troubles().sumThenReset();
         if (troubles > 0) {
-            System.out.printf(Locale.ROOT, "  refused or broken: %s%n", troubles);
+            System.out.printf(Locale.ROOT, "  errors: %s%n", troubles);
         }
     }
 
-    /// Nobody comes or goes.
+    /// Measures the broker while no member joins or leaves.
     private void beQuiet() throws IOException, InterruptedException {
         long seconds = options.number("seconds", 20);
         long cpuMs = broker.cpuMs();
@@ -184,14 +190,15 @@ public final class GroupLoad {
         double used = (broker.cpuMs() - cpuMs) / (double) seconds;
         System.out.printf(
                 Locale.ROOT,
-                "quiet: broker's CPU %.1f ms a second, resident %s MiB, live heap %.0f MiB%n",
+                "steady state: broker CPU %.1f ms/s, resident %s MiB, live heap %.0f MiB%n",
                 used,
                 broker.residentMib(),
                 broker.liveHeapMib());
         tellAnswers();
     }
 
-    /// Some leave the first group, and as many come.
+    /// Measures the rebalances after `count` members leave the first group and after as many join
+    /// it.
     private void change(int count) throws IOException, InterruptedException {
         var members = groups.getFirst();
         long cpuMs = broker.cpuMs();
@@ -200,13 +207,13 @@ public final class GroupLoad {
             members.removeFirst().leave();
         }
         awaitSettled();
-        System.out.printf(Locale.ROOT, "%s left: settled after %s ms%n", count, msSince(begun));
+        System.out.printf(Locale.ROOT, "%s left: stable after %s ms%n", count, msSince(begun));
         begun = System.nanoTime();
         IntStream.range(0, count).forEach(_ -> join(0));
         awaitSettled();
         System.out.printf(
                 Locale.ROOT,
-                "%s came: settled after %s ms, broker's CPU for both %s ms%n",
+                "%s joined: stable after %s ms, broker CPU for both rebalances %s ms%n",
                 count,
                 msSince(begun),
                 broker.cpuMs() - cpuMs);

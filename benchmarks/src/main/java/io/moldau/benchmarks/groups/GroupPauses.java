@@ -16,15 +16,23 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 
-/// For how long members get no record that keep their partitions while others come, go and die.
+/// Measures how long consumers receive no records from the partitions that they keep while other
+/// members join, leave and fail.
 ///
-/// Arguments, each `name=value`: `bootstrap` (127.0.0.1:9092); `protocol` (consumer) of the
-/// members; `readers` (3) that stay; `partitions` (24); `rounds` (10) of one that joins, one that
-/// leaves and one that dies; `between.ms` (2000), from one change to the next; `rate.ms` (5), from
-/// one record of a partition to its next; `poll.ms` (100), how long a poll waits;
-/// `retry.backoff.ms` (100) of the members; `warm.rounds` (3), which come before and do not count;
-/// `changes` (true), where false lets the same time pass with nobody coming or going, and so shows
-/// what client and machine cause by themselves.
+/// Arguments have the form `name=value`; defaults are in parentheses.
+///
+/// - `bootstrap` (127.0.0.1:9092): the broker's address
+/// - `protocol` (consumer): the members' `group.protocol`
+/// - `readers` (3): the number of consumers that stay in the group
+/// - `partitions` (24)
+/// - `rounds` (10): in each round one member joins, one fails and one leaves
+/// - `warm.rounds` (3): warm-up rounds, which are not measured
+/// - `between.ms` (2000): the interval between membership changes
+/// - `rate.ms` (5): the interval between the records of a partition
+/// - `poll.ms` (100): the poll timeout
+/// - `retry.backoff.ms` (100): the consumers' setting
+/// - `changes` (true): false runs for the same time without membership changes, to show the pauses
+///   that the client and the machine cause
 public final class GroupPauses {
     private static final int TOLD = 5;
     private static final int CHANGES_IN_A_ROUND = 4;
@@ -37,7 +45,7 @@ public final class GroupPauses {
     private final List<Change> changes = new ArrayList<>();
     private Company company;
 
-    /// Something that makes the group share its partitions out anew.
+    /// A membership change that triggers a rebalance.
     private record Change(String what, long nanos) {}
 
     private GroupPauses(Options options) {
@@ -102,30 +110,30 @@ public final class GroupPauses {
         settings.put("group.protocol", protocol);
         settings.put("retry.backoff.ms", options.text("retry.backoff.ms", "100"));
         if (protocol.equals("classic")) {
-            settings.put("heartbeat.interval.ms", "1000"); // As the broker asks the others to.
+            settings.put("heartbeat.interval.ms", "1000"); // As in the consumer protocol.
         }
         return new Reader(name, topic, settings, options.number("poll.ms", 100), 2L * rateMs());
     }
 
-    /// One joins, one dies, one leaves.
+    /// Runs one round: a member joins, another joins and is killed, and the first leaves.
     private void playRound() throws InterruptedException {
         if (options.text("changes", "true").equals("false")) {
             changed("nothing");
             Thread.sleep(CHANGES_IN_A_ROUND * betweenMs);
             return;
         }
-        changed("one joins");
+        changed("member joins");
         var guest = reader("guest");
         Thread.sleep(betweenMs);
         if (protocol.equals("consumer")) {
-            changed("one joins that will die");
+            changed("member joins that will be killed");
             var victim = new BareMember(company, GROUP, 0);
             Thread.sleep(betweenMs);
             victim.kill();
-            changed("it dies");
+            changed("member is killed");
             Thread.sleep(betweenMs);
         }
-        changed("one leaves");
+        changed("member leaves");
         guest.leave();
         Thread.sleep(betweenMs);
     }
@@ -152,11 +160,11 @@ public final class GroupPauses {
                 partitions());
         System.out.printf(
                 Locale.ROOT,
-                "longest time without a record, of any kept partition and of one:%s%n",
+                "longest gap per consumer, over all kept partitions and for a single partition:%s%n",
                 byReader);
         System.out.printf(
                 Locale.ROOT,
-                "the producer's own longest stall: %.1f ms%n",
+                "longest producer stall: %.1f ms%n",
                 stream.longestStallMs());
         gaps.stream()
                 .filter(gap -> gap.partition().equals(Gap.ANY))
@@ -180,7 +188,7 @@ public final class GroupPauses {
         return String.format(Locale.ROOT, " %.1f and %.1f ms;", any, one);
     }
 
-    /// With the change that is nearest.
+    /// Prints a gap and the membership change that is closest to its start.
     private void tell(Gap gap) {
         long beganNanos = gap.endNanos() - gap.nanos();
         var nearest =

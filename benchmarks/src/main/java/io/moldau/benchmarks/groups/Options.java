@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What a program was told, as `name=value`.
+/// Command-line arguments of the form `name=value`.
 record Options(Map<String, String> values) {
     static Options of(String... arguments) {
         var values = new HashMap<String, String>();

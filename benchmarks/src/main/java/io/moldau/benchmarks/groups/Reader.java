@@ -14,11 +14,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// A consumer that notes for how long it got nothing of a partition that it kept.
+/// A consumer that records the intervals in which it received no records from a partition that
+/// stayed assigned to it.
 final class Reader {
-    /// @param endNanos when a record came again, as [System#nanoTime()] says it
+    /// @param endNanos the [System#nanoTime()] at which the next record arrived
     record Gap(String reader, String partition, long endNanos, long nanos) {
-        /// Stands for all partitions that the reader had.
+        /// The partition name of a gap in which no assigned partition returned records.
         static final String ANY = "any";
 
         double ms() {
@@ -34,16 +35,17 @@ final class Reader {
     private final List<Gap> gaps = new ArrayList<>();
     private final long gapNanosMin;
 
-    /// In the classic protocol: what it is given back at once counts as kept.
+    /// True for the classic protocol, which revokes all partitions in a rebalance. A partition that
+    /// is assigned again in the same rebalance counts as kept.
     private final boolean revokesAll;
 
     private long lastOfAnyNanos;
     private volatile boolean stopping;
     private volatile int ownedCount;
 
-    /// @param pollMs how long a poll may wait; Kafka's client now and then waits so long for
-    ///   nothing
-    /// @param gapMsMin shorter ones are not noted
+    /// @param pollMs the poll timeout; Kafka's client occasionally waits this long although records
+    ///     are available
+    /// @param gapMsMin shorter gaps are not recorded
     Reader(String name, String topic, Map<String, Object> settings, long pollMs, long gapMsMin) {
         this.poll = Duration.ofMillis(pollMs);
         this.name = name;
@@ -124,7 +126,7 @@ final class Reader {
         }
     }
 
-    /// Has it leave the group, and waits until it has.
+    /// Leaves the group and waits until the consumer has closed.
     void leave() throws InterruptedException {
         stopping = true;
         thread.join();

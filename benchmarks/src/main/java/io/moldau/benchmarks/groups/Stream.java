@@ -7,7 +7,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// A producer that gives each partition of a topic a record, again and again at an even pace.
+/// A producer that sends one record to each partition of a topic at a fixed interval.
 final class Stream {
     private final KafkaProducer<byte[], byte[]> producer;
     private final String topic;
@@ -45,7 +45,7 @@ final class Stream {
         }
     }
 
-    /// From one round over the partitions to the next.
+    /// Returns the longest interval between two rounds of sends.
     double longestStallMs() {
         return longestStallNanos / (double) TimeUnit.MILLISECONDS.toNanos(1);
     }

@@ -6,7 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
-/// How long answers took.
+/// Collects request latencies.
 final class Timings {
     private final Queue<Long> nanos = new ConcurrentLinkedQueue<>();
 
@@ -14,7 +14,7 @@ final class Timings {
         nanos.add(tookNanos);
     }
 
-    /// Takes what was collected and begins anew.
+    /// Returns a summary of the collected latencies and clears them.
     String summary() {
         var sorted = new ArrayList<Long>();
         for (var took = nanos.poll(); took != null; took = nanos.poll()) {

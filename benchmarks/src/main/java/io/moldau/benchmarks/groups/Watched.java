@@ -6,16 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// The broker's process, seen from outside. Linux only.
+/// Reads the CPU and memory usage of the broker's process. Linux only.
 ///
-/// @param pid 0 for none: all figures are 0 then
+/// @param pid the process id; if 0, all methods return 0
 record Watched(long pid) {
     private static final long TICK_MS = 10;
     private static final int USER_TIME = 11;
     private static final int SYSTEM_TIME = 12;
     private static final long MIB = 1 << 20;
 
-    /// Processor time that it has used since it began.
+    /// Returns the CPU time that the process has used since it started.
     long cpuMs() throws IOException {
         if (pid == 0) {
             return 0;
@@ -37,7 +37,7 @@ record Watched(long pid) {
         }
     }
 
-    /// What its heap holds after a full collection, which this causes.
+    /// Triggers a full garbage collection and returns the size of the live objects.
     double liveHeapMib() throws IOException, InterruptedException {
         if (pid == 0) {
             return 0;

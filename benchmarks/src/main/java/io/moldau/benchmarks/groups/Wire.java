@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/// One connection, on which one request at a time is asked. It waits, so it wants a virtual thread.
+/// A connection with one request in flight at a time. Calls block, so use it from a virtual thread.
 final class Wire implements AutoCloseable {
     private static final int ANSWER_TIMEOUT_MS = 60_000;
 
@@ -30,7 +30,9 @@ final class Wire implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /// @param type the class of the answer, which the key decides
+    /// Sends a request and waits for its response.
+    ///
+    /// @param type the response class of `key`
     <T extends ApiMessage> T ask(ApiKeys key, short version, ApiMessage request, Class<T> type)
             throws IOException {
         var header =

@@ -1,8 +1,8 @@
-/// What groups of KIP-848 cost a running cluster, and for how long their members get no record.
+/// Load tests for consumer groups (KIP-848): [GroupLoad] measures their cost to a running broker,
+/// and [GroupPauses] measures how long rebalances interrupt consumption.
 ///
-/// What lives here: two programs, [GroupLoad] and [GroupPauses], and what they are made of. What it
-/// may touch: Kafka's client and its message classes, the broker only by its port; so any broker
-/// can be measured. Who calls it: people, by the command in CONTRIBUTING.
+/// They use only Kafka's client and message classes and connect over the network, so they can
+/// measure any broker. CONTRIBUTING.md has the commands that run them.
 @NullMarked
 package io.moldau.benchmarks.groups;
 

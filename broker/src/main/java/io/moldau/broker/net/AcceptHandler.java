@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Stands before a listener's own acceptor and turns away whom [Admission] does not admit, and who
-/// comes more often than its address may.
+/// Precedes a listener's Netty acceptor. It closes new connections that exceed a limit of
+/// [Admission] or the `connection_creation_rate` of their IP address.
 final class AcceptHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(AcceptHandler.class);
     private static final RareLog TOO_OFTEN = new RareLog(LOGGER, Level.WARN);
@@ -57,13 +57,13 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Nothing is said to the client, and it is kept for a while: who is refused at once comes
-    /// again at once.
+    /// Closes the connection after a delay, without a response. A client that is rejected
+    /// immediately would reconnect immediately.
     private void turnAway(ChannelHandlerContext ctx, Channel client, long waitMs) {
         TOO_OFTEN
                 .event()
                 .addKeyValue("client", client.remoteAddress())
-                .log("connection refused: its address is over connection_creation_rate");
+                .log("rejected a connection: its IP address exceeds connection_creation_rate");
         if (kept >= KEPT_MAX) {
             client.unsafe().closeForcibly();
             return;

@@ -5,7 +5,8 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Knows for how long nothing has moved on a connection. One timer, set anew only when it fires.
+/// Tracks how long a connection has been idle. It uses one timer, which is rescheduled only when it
+/// fires.
 final class Activity {
     private final Channel channel;
     private final long idleMsMax;
@@ -14,7 +15,7 @@ final class Activity {
     private long progressBytes;
     private Future<?> timer;
 
-    /// @param idleMsMax negative: for ever
+    /// @param idleMsMax the idle timeout; negative to disable it
     Activity(Channel channel, long idleMsMax) {
         this.channel = channel;
         this.idleMsMax = idleMsMax;
@@ -28,9 +29,9 @@ final class Activity {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastNanos);
     }
 
-    /// Runs `onIdle` once nothing has moved for the configured time.
+    /// Runs `onIdle` once the connection has been idle for the configured time.
     ///
-    /// @param mayBeIdle false while the client is the one who waits
+    /// @param mayBeIdle returns false while the client is waiting for the broker
     void watch(BooleanSupplier mayBeIdle, Runnable onIdle) {
         if (idleMsMax >= 0) {
             schedule(idleMsMax, mayBeIdle, onIdle);
@@ -55,7 +56,8 @@ final class Activity {
         }
     }
 
-    /// A client that takes a large answer slowly is not idle.
+    /// Returns true if pending responses made progress since the last check. A client that reads a
+    /// large response slowly is not idle.
     private boolean answersMoved() {
         var waiting = channel.unsafe().outboundBuffer();
         if (waiting == null) {

@@ -18,17 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Counts connections and keeps to their limits, as Kafka does: at a listener's or the broker's
-/// limit nothing more is accepted, so that new clients wait in the backlog; beyond the limit of one
-/// address they are turned away.
+/// Counts connections and enforces their limits as Kafka does. At the limit of a listener or of the
+/// broker, accepting stops and new connections wait in the listen backlog. Connections beyond the
+/// limit of an IP address are closed.
 ///
-/// Thread-safe: listeners may live on different event loops.
+/// Thread-safe: listeners may run on different event loops.
 final class Admission {
     private static final Logger LOGGER = LoggerFactory.getLogger(Admission.class);
     private static final RareLog TURNED_AWAY = new RareLog(LOGGER, Level.WARN);
 
-    /// When a connection is done, which may be later than it is closed.
-    static final AttributeKey<CompletableFuture<Void>> SERVED = AttributeKey.valueOf("served");
+    /// Completes when the connection is closed and all of its requests have completed.
+    static final AttributeKey<CompletableFuture<Void>> SERVED = AttributeKey.valueOf("connectionFinished");
 
     private final NetConfig config;
     private final Map<InetAddress, Integer> overrides = new HashMap<>();
@@ -50,11 +50,11 @@ final class Admission {
             LOGGER.atWarn()
                     .addKeyValue("host", host)
                     .setCause(e)
-                    .log("unknown host in max.connections.per.ip.overrides, ignored");
+                    .log("ignoring an unknown host in max.connections.per.ip.overrides");
         }
     }
 
-    /// One listener's share in the counting.
+    /// The connection count and accept state of one listener.
     final class Door {
         private final Channel server;
         private final ListenerConfig listener;
@@ -66,9 +66,9 @@ final class Admission {
             this.listener = listener;
         }
 
-        /// Counts `client` in until nothing of it is left.
+        /// Counts `client` until it is closed and all of its requests have completed.
         ///
-        /// @return false if there are too many of its address already
+        /// @return false if its IP address has reached the connection limit
         boolean admit(Channel client) {
             var remote = client.remoteAddress();
             var address = remote instanceof InetSocketAddress inet ? inet.getAddress() : null;
@@ -81,7 +81,7 @@ final class Admission {
                     .addListener(_ -> {
                         var served = client.attr(SERVED).get();
                         if (served == null) {
-                            leave(address); // It closed before it could say anything.
+                            leave(address); // It closed before it was initialized.
                         } else {
                             var _ = served.thenRun(() -> leave(address));
                         }
@@ -99,7 +99,7 @@ final class Admission {
             doors.forEach(Door::mind);
         }
 
-        /// Accepts nothing for a while: clients come too fast.
+        /// Stops accepting for `ms`, to enforce the connection creation rate.
         void rest(long ms) {
             resting = true;
             mind();
@@ -120,8 +120,8 @@ final class Admission {
                     || total.get() >= config.connectionsMax();
         }
 
-        /// Opens or shuts. Looks again after each change, on the loop that accepts, so that of two
-        /// changes at once the later one counts.
+        /// Starts or stops accepting. The condition is evaluated again on the acceptor's event
+        /// loop, so that the latest state applies after concurrent changes.
         private void mind() {
             boolean accepts = server.config().isAutoRead();
             if (accepts != isFull() || !server.isRegistered()) {
@@ -133,7 +133,7 @@ final class Admission {
                         .event()
                         .addKeyValue("connections", total.get())
                         .log(
-                                "no more connections are accepted until some end: max.connections, or the limit on descriptors, is reached");
+                                "stopped accepting connections until some close: reached max.connections or the file descriptor limit");
             }
         }
     }
@@ -159,7 +159,7 @@ final class Admission {
                 .event()
                 .addKeyValue("address", address.getHostAddress())
                 .addKeyValue("max", max)
-                .log("connection refused: too many from this address");
+                .log("rejected a connection: too many connections from its IP address");
         return false;
     }
 

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Writes one connection's answers; those that come together go out together. Belongs to the
-/// connection's event loop.
-@SuppressWarnings("FutureReturnValueIgnored") // Failed writes arrive as exceptionCaught.
+/// Writes the responses of one connection. Responses that complete together share one flush.
+/// Confined to the connection's event loop.
+@SuppressWarnings("FutureReturnValueIgnored") // Write failures go to exceptionCaught.
 final class AnswerWriter {
     private static final Logger LOGGER = LoggerFactory.getLogger(AnswerWriter.class);
     private static final RareLog FAILURES = new RareLog(LOGGER, Level.ERROR);
@@ -36,9 +36,10 @@ final class AnswerWriter {
         this.activity = activity;
     }
 
-    /// Writes the answer of an exchange whose turn has come, if it has one and somebody reads it.
+    /// Writes the response to the oldest in-flight request, unless it has none or the output is
+    /// closed.
     ///
-    /// @return how many bytes that were
+    /// @return the number of bytes written
     long write(Exchange exchange) {
         var answer = exchange.takeAnswer();
         if (exchange.isBroken()) {
@@ -58,13 +59,13 @@ final class AnswerWriter {
                 ctx.write(part, ctx.voidPromise());
             }
         } catch (RuntimeException | Error e) {
-            // A file that cannot be read, no memory for it, or an answer that its schema refuses.
+            // A file is unreadable, memory is exhausted, or the response violates its schema.
             discard(answer);
             FAILURES.event()
                     .addKeyValue("api", exchange.context.apiKey())
                     .addKeyValue("version", exchange.context.apiVersion())
                     .setCause(e)
-                    .log("answer could not be written");
+                    .log("failed to write a response");
             end.breakOff();
         }
         return bytes;
@@ -76,8 +77,9 @@ final class AnswerWriter {
         }
     }
 
-    /// While reading, the end of the read flushes. Otherwise the flush queues behind the answers
-    /// that other threads have already handed over, and takes them along.
+    /// Schedules a flush. During a read, the end of the read flushes. Otherwise the flush is queued
+    /// behind the responses that other threads have already submitted to the event loop, so it
+    /// includes them.
     void flushSoon() {
         if (!flushDue) {
             flushDue = true;
@@ -93,7 +95,7 @@ final class AnswerWriter {
             activity.touch();
             var time = connection.workTime();
             long begun = WorkTime.begin(time);
-            ctx.flush(); // May learn that the client has gone.
+            ctx.flush(); // May detect that the client has disconnected.
             WorkTime.end(time, begun);
         }
     }

@@ -1,7 +1,7 @@
 package io.moldau.broker.net;
 
-/// A listener that accepts connections.
+/// A listener that is accepting connections.
 ///
-/// @param host as configured; empty when bound to every address of the machine
-/// @param port the actual one, also where the system chose it
+/// @param host the configured host; empty if bound to all interfaces
+/// @param port the bound port, including one that the operating system chose
 public record BoundListener(String name, String host, int port) {}

@@ -2,10 +2,11 @@ package io.moldau.broker.net;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What a client has done over its connection. Written by the connection's event loop alone, and
-/// read by anyone.
+/// The request and byte counts of one connection. Only the connection's event loop writes them; any
+/// thread may read them.
 final class ClientCounts {
-    /// Of its name for itself: it may be as long as the client likes, and is kept while it stays.
+    /// Longer client ids are truncated, because the client controls their length and they are
+    /// retained for the lifetime of the connection.
     private static final int CLIENT_ID_LENGTH_MAX = 200;
 
     private final AtomicLong requests = new AtomicLong();

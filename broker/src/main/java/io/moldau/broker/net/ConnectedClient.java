@@ -1,12 +1,12 @@
 package io.moldau.broker.net;
 
-/// A client that is connected, and what it has done over this connection since it came.
+/// A snapshot of a client connection and its traffic since it was opened.
 ///
-/// @param connection tells it from others of the node
-/// @param clientId as it calls itself; empty when it has not said so
-/// @param library as it calls its software; `unknown` for old ones
-/// @param receivedBytes of its requests
-/// @param sentBytes of the answers
+/// @param connection the id of the connection on this node
+/// @param clientId the client id of the latest request; empty if there is none
+/// @param library the client software name; `unknown` if the client did not send one
+/// @param receivedBytes the total size of the requests
+/// @param sentBytes the total size of the responses
 public record ConnectedClient(
         String connection,
         String listener,

@@ -12,12 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// How one connection ends, which it does in steps: nothing more is read ([#noMoreInput()]), nobody
-/// reads its answers ([#noOutput()]), its channel is closed, and last all that came over it is
-/// done.
+/// Closes one connection in stages: the input ends ([#noMoreInput()]), the output ends
+/// ([#noOutput()]), the channel closes, and finally all received requests have completed.
 ///
-/// Belongs to the connection's event loop.
-@SuppressWarnings("FutureReturnValueIgnored") // Failed writes arrive as exceptionCaught.
+/// Confined to the connection's event loop.
+@SuppressWarnings("FutureReturnValueIgnored") // Write failures go to exceptionCaught.
 final class ConnectionEnd {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionEnd.class);
     private static final RareLog REFUSALS = new RareLog(LOGGER, Level.WARN);
@@ -26,7 +25,7 @@ final class ConnectionEnd {
     private static final int STOP_LOOKS_MAX = 40;
     private static final long RESET_LOOK_MS = 100;
 
-    /// A socket's state after a reset, as Linux numbers them.
+    /// The Linux TCP state of a socket after a reset.
     private static final int TCP_CLOSE = 7;
 
     private final ChannelHandlerContext ctx;
@@ -42,12 +41,12 @@ final class ConnectionEnd {
     private boolean closeBegun;
     private boolean closed;
 
-    /// A request has come whose client will not ask again, see [#stop()].
+    /// True if a request that the client will not retry has started since the last check; see
+    /// [#stop()].
     private boolean lastWordsSinceLook;
 
-    /// @param allDone whether of the frames that were read none is left to be carried out
-    /// @param finished completed when the channel is closed and everything that came over it is
-    ///   done
+    /// @param allDone returns true if every frame that was read has been processed
+    /// @param finished completed when the channel is closed and all of its requests have completed
     ConnectionEnd(
             ChannelHandlerContext ctx,
             ConnectionInfo connection,
@@ -63,12 +62,14 @@ final class ConnectionEnd {
         this.finished = finished;
     }
 
-    /// Whether no answer is sent any more: the client cannot read it, or would take it for another.
+    /// Returns true if no more responses are sent, because the client cannot read them or would
+    /// match them to the wrong requests.
     boolean isGone() {
         return gone;
     }
 
-    /// Reads no more, carries out and answers what was read, closes.
+    /// Stops reading. The connection closes after the requests that were already read have been
+    /// processed and their responses sent.
     void noMoreInput() {
         if (!inputEnded) {
             inputEnded = true;
@@ -79,7 +80,8 @@ final class ConnectionEnd {
         }
     }
 
-    /// Answers are done without: whoever waits for the client to take some goes on.
+    /// Discards all further responses, and resumes reading if it was paused because of unread
+    /// responses.
     void noOutput() {
         if (!gone) {
             gone = true;
@@ -87,7 +89,7 @@ final class ConnectionEnd {
         }
     }
 
-    /// No frame will come any more.
+    /// Records that no more frames will arrive.
     void onAllRead() {
         allRead = true;
         closeIfDone();
@@ -111,53 +113,56 @@ final class ConnectionEnd {
         }
     }
 
-    /// What came cannot be understood, or not be held: nothing of it counts from there on.
+    /// Rejects a frame that is malformed, not allowed or too large to buffer. It and all later
+    /// input are discarded.
     void refuse(String reason) {
         REFUSALS.event()
                 .addKeyValue("client", ctx.channel().remoteAddress())
                 .addKeyValue("listener", connection.listener())
                 .addKeyValue("reason", reason)
-                .log("connection closed: request refused");
+                .log("closing the connection: rejected a request");
         gate.end();
         frames.close();
         onAllRead();
     }
 
-    /// An answer is missing. Later ones must not be taken for it, and the client is to know soon.
+    /// Closes the connection because a response cannot be sent. The client must not mistake a later
+    /// response for it, and should detect the failure promptly.
     void breakOff() {
         closeOnceWritten();
         noOutput();
         noMoreInput();
     }
 
-    /// Something failed that no request is to blame for.
+    /// Closes the connection immediately after a failure that no request caused.
     void abort() {
         frames.close();
         allRead = true;
         ctx.close();
     }
 
-    /// Closes a connection that holds memory for a frame and sends nothing of it.
+    /// Closes the connection if it holds memory for a partial frame and has stopped sending.
     ///
-    /// @param silentMsMax how long it may have been silent
+    /// @param silentMsMax how long the connection may be idle
     void closeIfStalled(Activity activity, long silentMsMax) {
         if (frames.holdsHalfFrame() && gate.isOpen() && activity.silentMs() >= silentMsMax) {
             REFUSALS.event()
                     .addKeyValue("client", ctx.channel().remoteAddress())
                     .addKeyValue("silentMs", activity.silentMs())
-                    .log("connection closed: others wait for the memory of its unfinished request");
+                    .log("closing the connection: its incomplete request holds memory that other connections are waiting for");
             ctx.close();
         }
     }
 
-    /// A request begins.
+    /// Records the start of a request.
     void onRequest(boolean wantsAnswer) {
         lastWordsSinceLook |= gone || !wantsAnswer;
     }
 
-    /// The node stops. Who waits for answers learns by the end of the connection what was not
-    /// carried out, and asks again elsewhere; what a producer sends that wants none is read for as
-    /// long as some comes, within bounds.
+    /// Begins to close the connection when the node shuts down. A client that expects responses
+    /// detects the disconnect and retries its unprocessed requests on another node. A producer with
+    /// `acks=0` does not retry, so its requests are read as long as they keep arriving, up to a
+    /// time limit.
     void stop() {
         stopSoon(STOP_LOOKS_MAX);
     }
@@ -177,15 +182,16 @@ final class ConnectionEnd {
                         TimeUnit.MILLISECONDS);
     }
 
-    /// A socket that is dead both ways would only wake the event loop again and again.
+    /// Closes the channel once both directions have ended. Otherwise the socket would wake the
+    /// event loop repeatedly.
     void closeIfGone() {
         if (inputEnded && gone && !closed) {
             ctx.close();
         }
     }
 
-    /// A client that has ended its sending may read still, or be gone: that shows when an answer is
-    /// written, or in the state of the socket.
+    /// Polls the socket state for a reset. A client that has ended its output may still be reading
+    /// or may have disconnected; only a write or the socket state shows which.
     private void awaitReset() {
         if (!closed && ctx.channel() instanceof EpollSocketChannel socket) {
             ctx.executor()
@@ -202,7 +208,7 @@ final class ConnectionEnd {
         }
     }
 
-    /// The channel is closed.
+    /// Handles the closing of the channel.
     void onClosed() {
         closed = true;
         noOutput();

@@ -28,16 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// One client connection, as its socket's events have it. [FrameReader] cuts frames out of what
-/// comes, [RequestFlow] has them carried out in their order, [AnswerWriter] writes the answers, and
-/// [ConnectionEnd] knows when it is over.
+/// Handles the Netty events of one client connection. [FrameReader] splits the input into frames,
+/// [RequestFlow] processes them in order, [AnswerWriter] writes the responses, and [ConnectionEnd]
+/// closes the connection.
 ///
-/// Whatever arrived whole is carried out, in its order, whether or not its client is still there: a
-/// producer that wants no answers sends its records, closes, and never learns that they were lost.
-/// Answers go out for as long as somebody may read them, to a client that has ended only its own
-/// sending too.
+/// Every request that arrived completely is processed, in order, even if the client has
+/// disconnected: a producer with `acks=0` may send its records and close the connection, and could
+/// not detect their loss. Responses are sent as long as the client may read them, including after
+/// it has half-closed the connection.
 ///
-/// Everything here runs on the connection's event loop.
+/// Confined to the connection's event loop.
 final class ConnectionHandler extends ChannelInboundHandlerAdapter implements FrameReader.Receiver {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionHandler.class);
     private static final RareLog FAILURES = new RareLog(LOGGER, Level.ERROR);
@@ -76,21 +76,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         this.requestBytesMax = config.requestBytesMax();
         this.activity = new Activity(channel, config.idleMsMax());
         if (security.tls().isEmpty()) {
-            // What is encrypted cannot be read to where it stays.
+            // Encrypted bytes cannot be read directly into the frame's buffer.
             channel.config().setRecvByteBufAllocator(frames.allocator());
         }
-        // An answer that cannot be written is no reason to throw away what can still be read.
+        // A failed write must not discard requests that can still be read.
         channel.config().setAutoClose(false);
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
-    /// What its client may use; without a bound if nobody says so.
+    /// Sets the client quotas. By default there are none.
     ConnectionHandler bound(ClientQuotas cluster) {
         quotas = cluster;
         return this;
     }
 
-    /// Where the time that its requests take is counted.
+    /// Sets the collector of request latencies.
     ConnectionHandler measured(RequestTimes all) {
         times = all;
         return this;
@@ -100,12 +100,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         return security.listener();
     }
 
-    /// Who it is; empty while nothing is known. May be called from any thread.
+    /// Returns a snapshot of the connection; empty until it is initialized. May be called from any
+    /// thread.
     Optional<ConnectedClient> client(String id) {
         return Optional.ofNullable(connection).map(known -> counts.of(id, known));
     }
 
-    /// The TLS handshake is complete.
+    /// Handles the completion of the TLS handshake.
     void onCertificates(SSLSession session) {
         connection
                 .login()
@@ -118,7 +119,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         return connection.clientAddress().getAddress();
     }
 
-    /// No request is read before the principal is known, and none at all if that fails.
+    /// Pauses reading until the principal is built. If that fails, no request is read.
     private void awaitPrincipal(CompletableFuture<KafkaPrincipal> principal) {
         if (principal.state() == Future.State.SUCCESS) {
             connection.prove(principal.resultNow());
@@ -134,17 +135,18 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
             frames.goOn(ReadGate.NO_PRINCIPAL, ownContext);
         } else {
             var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            end.refuse("no principal could be built: " + cause);
+            end.refuse("failed to build the principal: " + cause);
         }
     }
 
-    /// The client has proved who it is.
+    /// Handles a successful SASL authentication.
     private void onKnown(KafkaPrincipal who) {
         connection.prove(who);
         frames.allow(requestBytesMax);
     }
 
-    /// Completes when the channel is closed and everything that came over it is done.
+    /// Returns a future that completes when the channel is closed and all of its requests have
+    /// completed.
     CompletableFuture<Void> finished() {
         return finished;
     }
@@ -184,7 +186,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         }
     }
 
-    /// A channel without internet addresses is a test's.
+    /// Returns a placeholder for the embedded channels of tests, which have no IP addresses.
     private static InetSocketAddress address(SocketAddress address) {
         return address instanceof InetSocketAddress inet
                 ? inet
@@ -200,7 +202,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private static void closeIdle(ChannelHandlerContext context) {
         LOGGER.atDebug()
                 .addKeyValue("client", context.channel().remoteAddress())
-                .log("idle, closed");
+                .log("closing an idle connection");
         var _ = context.close();
     }
 
@@ -219,7 +221,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         answers.onReadEnded();
     }
 
-    /// A client that stops reading slows itself, not the broker.
+    /// Pauses reading while responses back up, so that a client that stops reading slows only
+    /// itself.
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (end.isGone() || context.channel().isWritable()) {
@@ -245,13 +248,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         end.onAllRead();
     }
 
-    /// The node stops: see [ConnectionEnd#stop()].
+    /// Begins to close the connection when the node shuts down; see [ConnectionEnd#stop()].
     void stop() {
         requests.liftPause();
         end.stop();
     }
 
-    /// Others wait for memory. See [ConnectionEnd#closeIfStalled].
+    /// Called while other connections are waiting for memory; see [ConnectionEnd#closeIfStalled].
     void closeIfStalled(long silentMsMax) {
         requests.letGoOfMemory();
         end.closeIfStalled(activity, silentMsMax);
@@ -263,7 +266,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
             end.noMoreInput();
         } else if (event instanceof ChannelOutputShutdownEvent) {
             end.noOutput();
-            end.stop(); // The client has heard of it too, and will not go on.
+            end.stop(); // The client sees the failure too and will stop sending.
         }
         end.closeIfGone();
         context.fireUserEventTriggered(event);
@@ -279,7 +282,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        // A client that vanishes is no event: the end of its stream follows.
+        // An I/O error means that the client disconnected. The end-of-input event follows.
         if (!(cause instanceof IOException)) {
             FAILURES.event().setCause(cause).log("connection failed");
             requests.dropPostponed();

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
-/// A Netty channel as handlers see it.
+/// The [Connection] that request handlers see for a Netty channel.
 final class ConnectionInfo implements Connection {
     private final String listener;
     private final Channel channel;
@@ -33,7 +33,7 @@ final class ConnectionInfo implements Connection {
     private volatile String softwareName = "unknown";
     private volatile String softwareVersion = "unknown";
 
-    /// @param closeWhenAnswered what [#close()] does, on the event loop
+    /// @param closeWhenAnswered the task that [#close()] runs on the event loop
     ConnectionInfo(
             String listener,
             Channel channel,
@@ -75,7 +75,7 @@ final class ConnectionInfo implements Connection {
         return principal;
     }
 
-    /// The client has shown who it is.
+    /// Sets the principal after authentication.
     void prove(KafkaPrincipal who) {
         principal = who;
     }

@@ -37,27 +37,29 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// All listeners of a node and the connections they accepted, on a few event loops.
-@SuppressWarnings("FutureReturnValueIgnored") // Close listeners and timers report to nobody.
+/// Runs all client listeners of a node and their connections on a few event loops.
+@SuppressWarnings("FutureReturnValueIgnored") // The results of callbacks and timers are unused.
 public final class Endpoint implements AutoCloseable {
-    /// Answers that wait for a client before its requests wait too. Above the larger mark the
-    /// connection is not read until the smaller one is reached.
+    /// Limits the pending response bytes of a connection. Above the high mark, the connection is
+    /// not read until they fall below the low mark.
     private static final WriteBufferWaterMark WATER_MARKS =
             new WriteBufferWaterMark(64 * 1024, 256 * 1024);
 
-    /// Netty's own estimate of a [FileRegion] is nothing, since it holds no memory. We count it: a
-    /// client that does not take its records must not be read, however cheap they are to keep.
+    /// Netty estimates the size of a [FileRegion] as 0, because it holds no memory. This estimator
+    /// counts its bytes, so that back pressure also applies to a client that does not read its
+    /// fetch responses.
     private static final MessageSizeEstimator SIZES = () -> Endpoint::sizeBytes;
 
     private static final MessageSizeEstimator.Handle NETTY_SIZES =
             DefaultMessageSizeEstimator.DEFAULT.newHandle();
 
-    /// How long a half frame may stand still while others wait for the memory it holds.
+    /// How long a partial frame may make no progress while other connections are waiting for
+    /// memory.
     private static final long STALLED_MS_MAX = 10_000;
 
     private static final long STALL_CHECK_MS = 1_000;
 
-    /// What [#close()] gives to requests under way.
+    /// How long [#close()] waits for in-flight requests.
     private static final long CLOSE_MS_MAX = 3_000;
 
     private final NetConfig config;
@@ -73,14 +75,14 @@ public final class Endpoint implements AutoCloseable {
     /// The event loops of the listeners that set their own `num.network.threads`.
     private final List<MultiThreadIoEventLoopGroup> listenerLoops = new ArrayList<>();
 
-    /// Accepts, and does nothing else: who comes must not wait in the backlog, which is short, for
-    /// what the loops do for others.
+    /// A dedicated acceptor thread, so that new connections do not wait in the short listen backlog
+    /// while the event loops are busy.
     private final MultiThreadIoEventLoopGroup acceptor;
 
     private final PooledByteBufAllocator allocator;
 
-    /// Keys are agreed upon aside: it takes a thousand times as long as a request, and the loop's
-    /// other clients would wait.
+    /// Runs TLS handshake tasks off the event loops. A key exchange takes about a thousand times as
+    /// long as a request and would delay the loop's other connections.
     private final ExecutorService handshakes;
 
     private final Map<Channel, ConnectionHandler> connections = new ConcurrentHashMap<>();
@@ -100,8 +102,8 @@ public final class Endpoint implements AutoCloseable {
                         config.networkThreads(), new DefaultThreadFactory("net", true), io);
         this.acceptor =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("accept", true), io);
-        // One arena per loop and none for anybody else: only loops allocate here. Those on the heap
-        // are for what is encrypted, and stay empty without TLS.
+        // One arena per event loop, because only event loops use this allocator. The heap arenas
+        // are for TLS and otherwise stay empty.
         this.allocator =
                 new PooledByteBufAllocator(
                         true,
@@ -117,14 +119,14 @@ public final class Endpoint implements AutoCloseable {
                         config.networkThreads(), new DefaultThreadFactory("tls", true));
     }
 
-    /// Binds every listener and begins to accept.
+    /// Binds all listeners and starts accepting connections.
     ///
-    /// @throws BindFailedException one of them cannot be bound; none is then
+    /// @throws BindFailedException if a listener cannot be bound; all others are closed again
     public static Endpoint bind(NetConfig config, RequestRouter router, ClientQuotas quotas) {
         return bind(config, router, quotas, Epoll.isAvailable());
     }
 
-    /// @param epoll false for the sockets of the JDK
+    /// @param epoll false to use the JDK's NIO transport
     static Endpoint bind(
             NetConfig config, RequestRouter router, ClientQuotas quotas, boolean epoll) {
         var endpoint = new Endpoint(config, router, quotas, epoll);
@@ -156,7 +158,8 @@ public final class Endpoint implements AutoCloseable {
                         .handler(new AcceptHandler(admission, quotas, listener))
                         .childHandler(initializer(listener.security()));
         if (config.receiveBufferBytes() > 0) {
-            // On the listener itself: the window is agreed upon before a connection is accepted.
+            // Set on the server socket, because the TCP window scale is negotiated before the
+            // accept.
             bootstrap.option(ChannelOption.SO_RCVBUF, config.receiveBufferBytes());
         }
         if (config.sendBufferBytes() > 0) {
@@ -190,7 +193,7 @@ public final class Endpoint implements AutoCloseable {
                 "Listener %s cannot bind %s".formatted(listener.name(), listener.hostAndPort());
         if (address.isUnresolved()) {
             return new BindFailedException(
-                    what + ": this host name is unknown; correct it in 'listeners'.", cause);
+                    what + ": unknown host name; correct it in 'listeners'.", cause);
         }
         if (isInUse(cause)) {
             var owner = PortOwner.of(listener.port()).map(" by "::concat).orElse("");
@@ -239,7 +242,8 @@ public final class Endpoint implements AutoCloseable {
                 : NETTY_SIZES.size(message);
     }
 
-    /// While someone waits for memory, whoever holds it has to make use of it.
+    /// Periodically closes connections that hold memory for a stalled frame while other connections
+    /// are waiting for memory.
     private void watchForStalls() {
         loops.scheduleWithFixedDelay(
                 this::closeStalled, STALL_CHECK_MS, STALL_CHECK_MS, TimeUnit.MILLISECONDS);
@@ -252,12 +256,12 @@ public final class Endpoint implements AutoCloseable {
         }
     }
 
-    /// The listeners in the order of their configuration, with their actual ports.
+    /// Returns the listeners in configuration order, with their bound ports.
     public List<BoundListener> listeners() {
         return List.copyOf(listeners);
     }
 
-    /// Who is connected at this moment.
+    /// Returns a snapshot of the open connections.
     public List<ConnectedClient> clients() {
         var clients = new ArrayList<ConnectedClient>();
         connections.forEach((channel, handler) ->
@@ -265,17 +269,17 @@ public final class Endpoint implements AutoCloseable {
         return clients;
     }
 
-    /// How many clients are connected, by the listener that they came to.
+    /// Returns the number of connections by listener name.
     public Map<String, Integer> connectionsByListener() {
         return admission.connectionsByListener();
     }
 
-    /// How long their requests take.
+    /// Returns the request latency metrics.
     public RequestTimes requestTimes() {
         return times;
     }
 
-    /// How many may be connected at once.
+    /// Returns the node's connection limit.
     public int connectionsMax() {
         return admission.connectionsMax();
     }
@@ -284,18 +288,18 @@ public final class Endpoint implements AutoCloseable {
         return admission.connections();
     }
 
-    /// Bytes that requests in flight hold.
+    /// Returns the bytes that in-flight requests hold.
     public long queuedRequestBytes() {
         return budget.usedBytes();
     }
 
-    /// Bytes of direct memory that are in use at this moment, pooled ones aside.
+    /// Returns the bytes of direct memory in use, excluding free pooled memory.
     long pinnedBytes() {
         return allocator.pinnedDirectMemory();
     }
 
-    /// Accepts no more, carries out and answers what clients have sent, for a few seconds at most,
-    /// then closes every connection and ends the event loops.
+    /// Stops accepting, waits a few seconds at most for received requests to complete and their
+    /// responses to be sent, and then closes all connections and event loops.
     @Override
     public void close() {
         servers.forEach(server -> server.close().awaitUninterruptibly());

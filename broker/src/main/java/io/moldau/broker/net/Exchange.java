@@ -8,16 +8,16 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/// One request and its place among the answers of its connection.
+/// A request that has started, and its response until that is written.
 final class Exchange {
     private enum State {
-        /// The handler has it.
+        /// The handler is processing the request.
         OPEN,
-        /// There is an answer, which waits for those before it.
+        /// The response is ready and waits for the responses to earlier requests.
         ANSWERED,
-        /// The protocol wants no answer.
+        /// The request completed and the protocol defines no response.
         SILENT,
-        /// It cannot be answered, so the connection ends here.
+        /// No response can be sent, so the connection must be closed.
         BROKEN
     }
 
@@ -25,7 +25,7 @@ final class Exchange {
     final RequestHandler<ApiMessage, ApiMessage> handler;
     final ApiMessage request;
 
-    /// Version of the answer's body.
+    /// The version of the response body.
     final short answerVersion;
 
     final int requestBytes;
@@ -37,9 +37,9 @@ final class Exchange {
     private long begunNanos;
     private long answerKnownNanos;
 
-    /// @param requestBytes its size on the wire
-    /// @param frame what the request's records are slices of, kept until the handler is done; null
-    ///   if nothing refers to it
+    /// @param requestBytes the size of the request on the wire
+    /// @param frame the buffer that backs the request's records, retained until the handler
+    ///     completes; null if the request does not refer to it
     Exchange(
             RequestContext context,
             RequestHandler<ApiMessage, ApiMessage> handler,
@@ -55,7 +55,7 @@ final class Exchange {
         this.frame = frame;
     }
 
-    /// The frame, once, for its release.
+    /// Transfers the frame to the caller, which must release it. Later calls return null.
     @Nullable ByteBuf takeFrame() {
         var taken = frame;
         frame = null;
@@ -71,12 +71,13 @@ final class Exchange {
         answerKnownNanos = nowNanos;
     }
 
-    /// Its answer, if it has one, is with the socket.
+    /// Records the request's latencies. Called after its response, if any, was written to the
+    /// channel.
     void countIn(RequestTimes times, long nowNanos) {
         times.add(context.apiKey(), arrivedNanos, begunNanos, answerKnownNanos, nowNanos);
     }
 
-    /// False for a Produce with `acks=0`, the protocol's only request without an answer.
+    /// Returns false for a Produce request with `acks=0`, the only request that has no response.
     boolean wantsAnswer() {
         return !(request instanceof ProduceRequestData produce && produce.acks() == 0);
     }
@@ -102,7 +103,8 @@ final class Exchange {
         return state == State.BROKEN;
     }
 
-    /// The answer, once: to be sent or to be discarded. Null if there is none.
+    /// Transfers the response to the caller, which must send or discard it. Returns null if there
+    /// is none or it was already taken.
     @Nullable ApiMessage takeAnswer() {
         var taken = answer;
         answer = null;

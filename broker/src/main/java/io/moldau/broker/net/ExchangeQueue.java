@@ -6,22 +6,23 @@ import java.util.Deque;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// The requests of one connection that are not answered yet, in the order in which they came.
+/// The in-flight requests of one connection, in arrival order.
 ///
-/// Kafka answers in this order, and it does not even start a request before the one ahead of it is
-/// answered. We keep to that, with one exception: requests of one key whose handler says so
-/// ([RequestHandler#pipelines()]) run side by side. A producer with five requests in flight then
-/// has its batches written by one flush. What they do to one partition, or one group, still happens
-/// in their order: handlers are called in the order of arrival, on one thread, and hand their work
-/// to the shard's queue, which is first in, first out.
+/// Kafka responds in this order, and does not start a request until it has responded to the
+/// previous one. Moldau does the same with one exception: requests with the same API key run
+/// concurrently if their handler allows it ([RequestHandler#pipelines()]). One flush can then cover
+/// all five in-flight requests of a producer. Their effects on a partition or group stay in order,
+/// because handlers are called in arrival order on one thread and submit their work to the shard's
+/// FIFO queue.
 final class ExchangeQueue {
-    /// Requests that run side by side. Clients have five to ten in flight, if any.
+    /// The maximum number of concurrent requests. Clients that pipeline typically have five to ten
+    /// in flight.
     static final int LENGTH_MAX = 100;
 
     private final Deque<Exchange> queue = new ArrayDeque<>(4);
     private ApiKeys running = ApiKeys.API_VERSIONS;
 
-    /// True if a request for `handler` may start now.
+    /// Returns true if a request for `handler` may start now.
     boolean admits(RequestHandler<?, ?> handler) {
         return queue.isEmpty()
                 || (handler.pipelines() && handler.key() == running && queue.size() < LENGTH_MAX);
@@ -32,9 +33,9 @@ final class ExchangeQueue {
         running = exchange.context.apiKey();
     }
 
-    /// Hands out what is done, up to the first that is not.
+    /// Removes completed requests from the head of the queue and passes them to `out`.
     ///
-    /// @return true if anything was
+    /// @return true if any request was removed
     boolean drainTo(Consumer<Exchange> out) {
         boolean any = false;
         for (var first = queue.peekFirst();

@@ -6,11 +6,11 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the buffer of the next read: the half frame's own while there is one, else one of a size
-/// that follows what the socket has been giving.
+/// Chooses the buffer for the next socket read: the partial frame's buffer if there is one,
+/// otherwise a new buffer whose size adapts to recent reads.
 ///
-/// This is what spares the copy out of a read buffer: the kernel writes a large frame's bytes to
-/// where they stay until the log takes them. One allocator serves one channel.
+/// This avoids a copy: the kernel writes a large frame directly into the buffer from which it is
+/// appended to the log. Each channel has its own allocator.
 final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     static final int GUESS_BYTES_MIN = 512;
     static final int GUESS_BYTES_MAX = 64 * 1024;
@@ -19,14 +19,14 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     private int guessBytes = 2048;
     private boolean readWasSmall;
 
-    /// @param halfFrame the frame under way if it has room, and none for another frame's bytes;
-    ///   else null
+    /// @param halfFrame supplies the partial frame's buffer if it is writable, otherwise null; the
+    ///     buffer must have no space for bytes of the next frame
     FrameAllocator(Supplier<@Nullable ByteBuf> halfFrame) {
         this.halfFrame = halfFrame;
     }
 
-    /// After a large frame the next one is probably large too. A small buffer is then enough to
-    /// learn its length, and little of it has to be copied into its own buffer.
+    /// Shrinks the next read, because a large frame is usually followed by another. A small read
+    /// suffices to get its length and leaves little to copy into the frame's buffer.
     void expectLargeFrame() {
         guessBytes = GUESS_BYTES_MIN;
     }
@@ -41,7 +41,7 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
             guessBytes = Math.min(guessBytes * 4, GUESS_BYTES_MAX);
             readWasSmall = false;
         } else if (actual > 0 && actual < guessBytes / 2) {
-            // Twice in a row: a single short read is often just the end of a burst.
+            // Shrink only after two small reads: a single one is often just the end of a burst.
             if (readWasSmall) {
                 guessBytes = Math.max(guessBytes / 2, GUESS_BYTES_MIN);
             }
@@ -56,7 +56,7 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
         public ByteBuf allocate(ByteBufAllocator allocator) {
             var half = halfFrame.get();
             intoHalfFrame = half != null;
-            // The channel releases what it reads into when nothing came, so it gets its own count.
+            // The channel releases the buffer if it reads nothing, so it needs its own reference.
             return intoHalfFrame ? half.retain() : allocator.directBuffer(guessBytes, guessBytes);
         }
 

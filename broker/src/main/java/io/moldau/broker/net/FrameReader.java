@@ -8,21 +8,23 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a connection's byte stream into frames: a length of 4 bytes, then as many bytes.
+/// Splits a connection's byte stream into frames: a 4-byte length followed by that many bytes.
 ///
-/// A frame that arrived whole is a slice of the read buffer. Any other gets a buffer as soon as its
-/// length is known and the budget grants it, and [FrameAllocator] lets the socket read straight
-/// into it. A length is only a promise: what is taken on it alone is [#UNPROVEN_BYTES], and the
-/// buffer doubles as bytes come. A connection that has kept such promises gets its next frames'
-/// buffers whole, so that a producer's bytes are copied while it introduces itself and never again.
+/// A frame that arrives in one read is a slice of the read buffer. Any other frame gets its own
+/// buffer once its length is known and the memory budget allows it, and [FrameAllocator] makes the
+/// socket read directly into that buffer. The declared length is not trusted: the buffer starts at
+/// [#UNPROVEN_BYTES] at most and doubles as bytes arrive. After a connection has delivered a large
+/// frame, frames of up to twice that size are allocated in full, so only a producer's first
+/// requests are copied.
 ///
-/// What arrived behind a closed gate is kept and cut later, after the stream's end too.
+/// Bytes that arrive while the [ReadGate] is closed are queued and parsed later, even after the end
+/// of the stream.
 final class FrameReader {
-    /// What a length alone is given of a frame's buffer.
+    /// The most that is allocated for a frame on the basis of its declared length alone.
     static final int UNPROVEN_BYTES = 64 * 1024;
 
-    /// From this size on, reading the next frame's length with a small buffer first costs less than
-    /// copying the beginning of that frame.
+    /// From this frame size on, an additional small read for the next frame's length costs less
+    /// than copying the start of that frame.
     private static final int LARGE_FRAME_BYTES = 32 * 1024;
 
     private static final int LENGTH_UNKNOWN = -1;
@@ -37,7 +39,7 @@ final class FrameReader {
     private int lengthBytesSeen;
     private int lengthSoFar;
     private int frameBytes = LENGTH_UNKNOWN;
-    private int heldBytes; // Of the budget, for the frame under way.
+    private int heldBytes; // Budget reserved for the current frame.
     private int wantedBytes;
     private MemoryBudget.@Nullable Leave waiting;
     private @Nullable ByteBuf half;
@@ -46,15 +48,16 @@ final class FrameReader {
     private boolean ended;
     private boolean closed;
 
-    /// Where frames go.
+    /// Receives the frames.
     interface Receiver {
-        /// Takes over the frame, and its bytes in the budget.
+        /// Takes ownership of the frame and of its reservation in the memory budget.
         void onFrame(ByteBuf frame);
 
-        /// The stream cannot be understood, or not be held, from here on.
+        /// Reports an invalid frame, or one that cannot be buffered. The rest of the stream cannot
+        /// be read.
         void onBadFrame(String reason);
 
-        /// After [#end()]: no frame will come any more.
+        /// Reports, after [#end()], that all complete frames have been delivered.
         void onNoMoreFrames();
     }
 
@@ -65,7 +68,7 @@ final class FrameReader {
         this.frameBytesMax = frameBytesMax;
     }
 
-    /// Sets how large frames may be from now on.
+    /// Sets the size limit for subsequent frames.
     void allow(int bytesMax) {
         frameBytesMax = bytesMax;
     }
@@ -74,7 +77,7 @@ final class FrameReader {
         return allocator;
     }
 
-    /// True while memory is held for a frame whose end has not come.
+    /// Returns true while a buffer is allocated for an incomplete frame.
     boolean holdsHalfFrame() {
         return half != null;
     }
@@ -83,12 +86,12 @@ final class FrameReader {
         return half != null && half.isWritable() ? half : null;
     }
 
-    @SuppressWarnings("ReferenceEquality") // The socket was lent this very buffer.
+    @SuppressWarnings("ReferenceEquality") // Tests for the buffer given to the socket.
     void onBytes(ChannelHandlerContext ctx, ByteBuf bytes) {
         if (closed) {
             bytes.release();
         } else if (bytes == half) {
-            bytes.release(); // The channel's own count; ours stays.
+            bytes.release(); // Releases only the channel's reference.
             if (half.writerIndex() == frameBytes) {
                 receiver.onFrame(takeHalf());
             } else if (!half.isWritable()) {
@@ -101,8 +104,8 @@ final class FrameReader {
         finishIfDone();
     }
 
-    /// Nothing more will come. Frames that arrived whole are handed over as the gate allows, and
-    /// then [Receiver#onNoMoreFrames()] is called; of one that did not the rest will never come.
+    /// Ends the input. Complete frames are delivered as the gate allows, and then
+    /// [Receiver#onNoMoreFrames()] is called. An incomplete last frame is discarded.
     void end() {
         ended = true;
         finishIfDone();
@@ -121,19 +124,20 @@ final class FrameReader {
                 && missing > arrived.stream().mapToLong(ByteBuf::readableBytes).sum();
     }
 
-    /// Reads no more, for a reason of [ReadGate], until that is taken back.
+    /// Pauses reading for one of the reasons in [ReadGate], until that reason is cleared.
     void pause(int reason) {
         gate.close(reason);
     }
 
-    /// Takes back a reason not to read, and goes on if it was the last.
+    /// Clears a pause reason, and resumes reading if no other remains.
     void goOn(int reason, ChannelHandlerContext ctx) {
         if (gate.open(reason)) {
             resume(ctx);
         }
     }
 
-    /// Goes on with what has arrived, then with the socket. Called when the gate opens.
+    /// Parses the queued bytes and then resumes reading from the socket. Called when the gate
+    /// opens.
     void resume(ChannelHandlerContext ctx) {
         if (!closed) {
             cut(ctx);
@@ -142,7 +146,7 @@ final class FrameReader {
 
     private void cut(ChannelHandlerContext ctx) {
         if (cutting) {
-            return; // An answer opened the gate from within; the loop below goes on by itself.
+            return; // Reentrant call: a response opened the gate, and the outer loop continues.
         }
         cutting = true;
         try {
@@ -187,9 +191,10 @@ final class FrameReader {
         }
     }
 
-    /// Doubles the half frame's buffer, which keeps its address in [FrameAllocator]'s eyes.
+    /// Doubles the capacity of the partial frame's buffer. It stays the same object, so
+    /// [FrameAllocator] continues to use it.
     ///
-    /// @return false if the memory is not there (yet); the gate is closed then
+    /// @return false if the memory is not available; the gate is then closed
     private boolean growHalf(ChannelHandlerContext ctx) {
         int bytes = (int) Math.min(frameBytes, 2L * half.capacity());
         if (!holds(ctx, bytes)) {
@@ -219,21 +224,21 @@ final class FrameReader {
             receiver.onBadFrame("negative frame length " + lengthSoFar);
         } else if (lengthSoFar > frameBytesMax) {
             receiver.onBadFrame(
-                    "frame of %s bytes, more than the %s that this client may send"
+                    "frame of %s bytes exceeds this connection's limit of %s bytes"
                             .formatted(lengthSoFar, frameBytesMax));
         } else {
             frameBytes = lengthSoFar;
             lengthSoFar = 0;
             lengthBytesSeen = 0;
-            if (frameBytes == 0) { // No byte will come that could begin it.
+            if (frameBytes == 0) { // No further byte will arrive for an empty frame.
                 endFrame();
                 receiver.onFrame(Unpooled.EMPTY_BUFFER);
             }
         }
     }
 
-    /// Sees to it that the frame under way holds `bytes` of the budget; waits in line where it
-    /// cannot.
+    /// Ensures that the current frame has reserved `bytes` of the budget. If that is not possible
+    /// now, pauses reading, queues for the memory and returns false.
     private boolean holds(ChannelHandlerContext ctx, int bytes) {
         if (heldBytes >= bytes) {
             return true;
@@ -251,12 +256,12 @@ final class FrameReader {
 
     private void onGranted(ChannelHandlerContext ctx) {
         if (closed) {
-            return; // close() gave the bytes back, as it could no longer leave the line.
+            return; // close() could not cancel this grant and has already released its bytes.
         }
         waiting = null;
         heldBytes = wantedBytes;
         if (half != null) {
-            growHalf(ctx); // The socket reads on into it, if nothing has arrived meanwhile.
+            growHalf(ctx); // The next socket read uses it, unless bytes are already queued.
         }
         goOn(ReadGate.NO_MEMORY, ctx);
     }
@@ -278,7 +283,7 @@ final class FrameReader {
     }
 
     private void refuseForMemory() {
-        receiver.onBadFrame("no direct memory left for a frame of " + frameBytes + " bytes");
+        receiver.onBadFrame("not enough direct memory for a frame of " + frameBytes + " bytes");
     }
 
     private ByteBuf takeHalf() {
@@ -287,7 +292,7 @@ final class FrameReader {
         if (frameBytes >= LARGE_FRAME_BYTES) {
             allocator.expectLargeFrame();
         }
-        // Its next frames may be somewhat larger, and need no second proof.
+        // Allow for somewhat larger frames, so that they are allocated in full too.
         provenBytes = (int) Math.max(provenBytes, Math.min(frameBytesMax, 2L * frameBytes));
         endFrame();
         return frame;
@@ -298,13 +303,13 @@ final class FrameReader {
         heldBytes = 0;
     }
 
-    /// Lets go of everything held. Idempotent.
+    /// Releases all buffers and reserved memory. Idempotent.
     void close() {
         if (closed) {
             return;
         }
         closed = true;
-        // A grant that is already on its way to this loop will find the reader closed.
+        // If the grant is already scheduled on this event loop, its bytes are released here.
         boolean grantedTooLate = waiting != null && !waiting.leave();
         budget.giveBack(grantedTooLate ? wantedBytes : heldBytes);
         if (half != null) {

@@ -3,14 +3,14 @@ package io.moldau.broker.net;
 import io.moldau.broker.security.ListenerSecurity;
 import java.util.function.Supplier;
 
-/// Where one listener accepts connections.
+/// The configuration of one listener.
 ///
-/// @param name as in `listeners`, such as `PLAINTEXT`; what clients are told depends on it
-/// @param host address or name to bind; empty for every address of the machine
-/// @param port 0 lets the system choose
-/// @param connectionsMax most connections of this listener at a time
-/// @param networkThreads event loops for this listener alone; 0 to use the shared ones
-/// @param security what is asked of clients first; looked at anew for each of them
+/// @param name the name in `listeners`, such as `PLAINTEXT`; it selects the advertised addresses
+/// @param host the address or host name to bind; empty for all interfaces
+/// @param port the port to bind; 0 for an ephemeral port
+/// @param connectionsMax the connection limit of this listener
+/// @param networkThreads the number of dedicated event loops; 0 to use the shared ones
+/// @param security supplies the current TLS and SASL configuration for each new connection
 public record ListenerConfig(
         String name,
         String host,

@@ -8,34 +8,35 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds what the frames of all connections hold together.
+/// Limits the total memory that the request frames of all connections hold.
 ///
-/// A frame takes what its buffer has and takes more as it grows. Who is refused waits in line and
-/// is not read from meanwhile; who holds something already goes first, since nothing but its end
-/// gives that back. Should all that is held belong to those in line, they would wait for one
-/// another forever: then the first goes beyond the bound, alone until its frame is done. The bound
-/// is therefore passed by one frame at most, which also lets through a frame larger than all of it.
+/// A frame reserves the capacity of its buffer, and reserves more as the buffer grows. If a
+/// reservation fails, the connection is queued and is not read until the memory is granted. Frames
+/// that already hold memory go first, because they release it only when they complete. If waiters
+/// hold all reserved memory they would deadlock, so the first waiter may then exceed the limit
+/// until its frame completes. At most one frame exceeds the limit at a time, which also admits a
+/// frame that is larger than the whole budget.
 ///
-/// Thread-safe. Taking and returning is one atomic operation while nobody waits.
+/// Thread-safe. While there are no waiters, reserving and releasing each take one atomic operation.
 final class MemoryBudget {
     private final long bytesMax;
     private final AtomicLong used = new AtomicLong();
     private final Deque<Waiter> line = new ArrayDeque<>(); // Guarded by itself.
-    private long heldInLine; // Guarded by the line.
+    private long heldInLine; // Guarded by the queue's lock.
     private volatile boolean anyoneWaits;
 
     MemoryBudget(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /// Someone in line for memory.
+    /// A queued reservation.
     ///
-    /// @param held what it has taken before and keeps while it waits
-    /// @param loop where `granted` runs, after the bytes were taken in its name
+    /// @param held the bytes that the frame has already reserved and keeps while it waits
+    /// @param loop runs `granted` after the bytes have been reserved
     private record Waiter(long bytes, long held, Executor loop, Runnable granted) {
         @Override
         public boolean equals(@Nullable Object other) {
-            return this == other; // Two in line for the same are still two.
+            return this == other; // Waiters with equal fields are distinct.
         }
 
         @Override
@@ -44,17 +45,19 @@ final class MemoryBudget {
         }
     }
 
-    /// Takes `bytes` unless that would break the bound or pass those who wait.
+    /// Reserves `bytes` unless that would exceed the limit or overtake a waiter.
     boolean tryTake(long bytes) {
         return !anyoneWaits && take(bytes, 0);
     }
 
-    /// Takes `bytes` more for a frame that holds some, unless that would break the bound.
+    /// Reserves `bytes` more for a frame that already holds memory, unless that would exceed the
+    /// limit.
     boolean tryTakeMore(long bytes) {
         return take(bytes, 0);
     }
 
-    /// @param idle what is held by those who can do nothing with it
+    /// @param idle the bytes that waiters hold; the limit may be exceeded if no other bytes are
+    ///     reserved
     private boolean take(long bytes, long idle) {
         while (true) {
             long before = used.get();
@@ -67,10 +70,11 @@ final class MemoryBudget {
         }
     }
 
-    /// Gets in line for `bytes`. Runs `granted` on `loop` when they are taken.
+    /// Queues a reservation of `bytes`, and runs `granted` on `loop` once they are reserved.
     ///
-    /// @param held what the frame has taken already; if anything, it is ahead of all others
-    /// @return leaves the line; true if the grant had not been made yet and never will be
+    /// @param held the bytes that the frame already holds; if positive, it goes to the head of the
+    ///     queue
+    /// @return a handle that cancels the reservation
     Leave await(long bytes, long held, Executor loop, Runnable granted) {
         var waiter = new Waiter(bytes, held, loop, granted);
         synchronized (line) {
@@ -82,11 +86,12 @@ final class MemoryBudget {
             heldInLine += held;
             anyoneWaits = true;
         }
-        grant(); // The last holder may have returned its bytes before it could see us in line.
+        grant(); // The last holder may have released its bytes before this waiter was visible.
         return () -> leave(waiter);
     }
 
-    /// Gives up a place in line.
+    /// Cancels a queued reservation. Returns true if it was cancelled, and false if it had already
+    /// been granted.
     @FunctionalInterface
     interface Leave {
         boolean leave();
@@ -99,7 +104,7 @@ final class MemoryBudget {
             heldInLine -= left ? waiter.held() : 0;
             anyoneWaits = !line.isEmpty();
         }
-        grant(); // Whoever stood behind may need less.
+        grant(); // The next waiter may need less.
         return left;
     }
 

@@ -4,18 +4,18 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.List;
 import java.util.Map;
 
-/// What the endpoint needs to know, in the units of Kafka's settings named beside it.
+/// The configuration of the [Endpoint]. Values use the units of the corresponding Kafka settings.
 ///
-/// @param networkThreads `num.network.threads`: event loops, each with its thread
-/// @param requestBytesMax `socket.request.max.bytes`: a longer frame closes its connection
-/// @param queuedRequestBytesMax `queued.max.request.bytes`: what frames may hold together; see
-///   [MemoryBudget]
-/// @param connectionsMax `max.connections`: further ones wait in the backlog
-/// @param connectionsPerIpMax `max.connections.per.ip`: further ones are closed at once
+/// @param networkThreads `num.network.threads`: the number of event loops
+/// @param requestBytesMax `socket.request.max.bytes`: a larger frame closes its connection
+/// @param queuedRequestBytesMax `queued.max.request.bytes`: the total memory of request frames; see
+///     [MemoryBudget]
+/// @param connectionsMax `max.connections`: further connections wait in the listen backlog
+/// @param connectionsPerIpMax `max.connections.per.ip`: further connections are closed immediately
 /// @param connectionsPerIpOverrides `max.connections.per.ip.overrides`: by address or host name
-/// @param idleMsMax `connections.max.idle.ms`; negative: never
-/// @param sendBufferBytes `socket.send.buffer.bytes`; -1 leaves it to the system
-/// @param receiveBufferBytes `socket.receive.buffer.bytes`; -1 leaves it to the system
+/// @param idleMsMax `connections.max.idle.ms`; negative to disable the timeout
+/// @param sendBufferBytes `socket.send.buffer.bytes`; -1 for the OS default
+/// @param receiveBufferBytes `socket.receive.buffer.bytes`; -1 for the OS default
 /// @param backlog `socket.listen.backlog.size`
 public record NetConfig(
         List<ListenerConfig> listeners,
@@ -35,7 +35,7 @@ public record NetConfig(
         connectionsPerIpOverrides = Map.copyOf(connectionsPerIpOverrides);
     }
 
-    /// Kafka's defaults, but for the two that depend on the machine.
+    /// Returns Kafka's defaults, except for the two values that depend on the machine.
     public static NetConfig of(List<ListenerConfig> listeners) {
         return new NetConfig(
                 listeners,
@@ -52,13 +52,14 @@ public record NetConfig(
                 RequestLimits.DEFAULTS);
     }
 
-    /// Kafka's three where there are cores for them; moving bytes takes less than half of the work.
+    /// Returns Kafka's default of 3, limited to half of the cores because network I/O is less than
+    /// half of the broker's work.
     public static int defaultNetworkThreads() {
         return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 3);
     }
 
-    /// Kafka's default sets no bound at all. Ours leaves the larger part of the direct memory to
-    /// answers, and lets several requests of an ordinary size wait at once whatever the heap.
+    /// Returns a third of the direct memory, which leaves most of it for responses, but at least
+    /// enough for several requests of typical size. Kafka's default is unlimited.
     public static long defaultQueuedRequestBytes() {
         return Math.max(16L * 1024 * 1024, PlatformDependent.estimateMaxDirectMemory() / 3);
     }

@@ -7,10 +7,10 @@ import io.netty.handler.stream.ChunkedInput;
 import java.io.EOFException;
 import java.io.IOException;
 
-/// Records on their way from file to socket where their bytes have to be encrypted: read piece by
-/// piece, as the client takes them.
+/// Reads records from a file in chunks, as fast as the client receives them. Used on TLS
+/// connections, where the bytes must be encrypted.
 final class PayloadChunks implements ChunkedInput<ByteBuf> {
-    /// What Java puts into one record of TLS 1.3.
+    /// The payload size of a TLS 1.3 record in the JDK.
     private static final int TLS_RECORD_BYTES = 16 * 1024 - 17;
 
     private static final int CHUNK_BYTES = 8 * TLS_RECORD_BYTES;
@@ -19,7 +19,8 @@ final class PayloadChunks implements ChunkedInput<ByteBuf> {
     private final Runnable onBroken;
     private long sent;
 
-    /// @param onBroken the rest cannot be read: whatever followed would be taken for it
+    /// @param onBroken runs if the file cannot be read; it must close the connection, because the
+    ///     client would interpret later bytes as the missing records
     PayloadChunks(PayloadRegion region, Runnable onBroken) {
         this.region = region;
         this.onBroken = onBroken;
@@ -33,7 +34,7 @@ final class PayloadChunks implements ChunkedInput<ByteBuf> {
             while (chunk.isWritable()) {
                 long at = region.position() + sent + chunk.writerIndex();
                 if (chunk.writeBytes(region.payload().channel(), at, chunk.writableBytes()) < 0) {
-                    throw new EOFException("records end at " + at);
+                    throw new EOFException("unexpected end of file at position " + at);
                 }
             }
             sent += bytes;
@@ -65,7 +66,7 @@ final class PayloadChunks implements ChunkedInput<ByteBuf> {
         return sent;
     }
 
-    @SuppressWarnings("InlineMeSuggester") // Netty's method, and nobody calls it.
+    @SuppressWarnings("InlineMeSuggester") // Required by Netty's interface; never called.
     @Deprecated
     @Override
     public ByteBuf readChunk(ChannelHandlerContext ctx) throws IOException {

@@ -3,8 +3,8 @@ package io.moldau.broker.net;
 import io.moldau.broker.api.RecordPayload;
 import io.netty.channel.DefaultFileRegion;
 
-/// Records on their way from file to socket by `sendfile`. The file is the log's, so the end of the
-/// way releases the payload where [DefaultFileRegion] would close the file.
+/// Records that are transferred from a file to the socket with `sendfile`. The log owns the file,
+/// so deallocation releases the payload instead of closing the file as [DefaultFileRegion] does.
 final class PayloadRegion extends DefaultFileRegion {
     private final RecordPayload payload;
 

@@ -4,8 +4,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.stream.ChunkedWriteHandler;
 
-/// Stands where `sendfile` is of no use, because bytes are encrypted first.
-@SuppressWarnings("FutureReturnValueIgnored") // Whether a close succeeds, nobody waits to hear.
+/// Converts each [PayloadRegion] to [PayloadChunks] on TLS connections, which cannot use
+/// `sendfile`.
+@SuppressWarnings("FutureReturnValueIgnored") // The result of a close is unused.
 final class PayloadStreamer extends ChunkedWriteHandler {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise)

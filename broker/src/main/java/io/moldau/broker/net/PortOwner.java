@@ -9,14 +9,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds out who listens on a port, where `/proc` tells and permits.
+/// Finds the process that listens on a port, if `/proc` exists and is readable.
 final class PortOwner {
     private static final Path PROC = Path.of("/proc");
     private static final String LISTENING = "0A";
 
     private PortOwner() {}
 
-    /// Such as `process 4711 (java)`; empty if it cannot be told.
+    /// Returns a description such as `process 4711 (java)`; empty if the process cannot be
+    /// determined.
     static Optional<String> of(int port) {
         var sockets =
                 Stream.of("net/tcp", "net/tcp6")
@@ -36,7 +37,7 @@ final class PortOwner {
                     .filter(column -> column[1].endsWith(suffix) && column[3].equals(LISTENING))
                     .map(column -> column[9]);
         } catch (IOException e) {
-            return Stream.empty(); // Not a Linux, or not a readable one.
+            return Stream.empty(); // Not Linux, or /proc is not readable.
         }
     }
 
@@ -48,7 +49,7 @@ final class PortOwner {
                 }
             }
         } catch (IOException e) {
-            return Optional.empty(); // As above.
+            return Optional.empty(); // Not Linux, or /proc is not readable.
         }
         return Optional.empty();
     }
@@ -61,7 +62,7 @@ final class PortOwner {
                 }
             }
         } catch (IOException e) {
-            return false; // Another user's process, or one that has just ended.
+            return false; // The process belongs to another user or has just exited.
         }
         return false;
     }
@@ -70,7 +71,7 @@ final class PortOwner {
         try {
             return " (" + Files.readString(process.resolve("comm")).trim() + ")";
         } catch (IOException e) {
-            return ""; // It has ended meanwhile.
+            return ""; // The process has just exited.
         }
     }
 }

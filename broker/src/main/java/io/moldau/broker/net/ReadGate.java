@@ -2,22 +2,22 @@ package io.moldau.broker.net;
 
 import io.netty.channel.ChannelConfig;
 
-/// Decides whether a connection's socket is read. Each reason to stop is a bit, and the socket is
-/// read while none is set.
+/// Controls whether a connection's socket is read, like muting a channel in Kafka. Each reason to
+/// pause is a bit, and the socket is read while no bit is set.
 ///
-/// A socket that is not read fills, and the client's own send blocks: this is the only
-/// back-pressure that Kafka's protocol has.
+/// When the socket is not read, its buffer fills and the client's sends block. This is the only
+/// back pressure in the Kafka protocol.
 final class ReadGate {
-    /// The client does not take its answers.
+    /// The client is not reading its responses.
     static final int ANSWERS_PILE_UP = 1;
 
-    /// The frame under way waits for memory.
+    /// The current frame is waiting for memory.
     static final int NO_MEMORY = 2;
 
-    /// The requests that were read have to be answered first.
+    /// Requests that were already read are waiting to start.
     static final int REQUESTS_PILE_UP = 4;
 
-    /// The client has used more than its quotas allow, and pauses.
+    /// The client is throttled because it exceeded a quota.
     static final int OVER_QUOTA = 8;
 
     /// A plug-in is building the principal of the connection.
@@ -48,15 +48,15 @@ final class ReadGate {
         }
     }
 
-    /// The socket is never read again. What has arrived is dealt with as before, while no reason
-    /// stands against it.
+    /// Stops reading the socket permanently. Bytes that were already received are still processed
+    /// while the gate is open.
     void end() {
         stop();
         ended = true;
     }
 
-    /// Takes back one reason. The socket itself is read again only after [#resume()], since what
-    /// has already arrived comes first.
+    /// Clears one reason. The socket is read again only after [#resume()], because bytes that were
+    /// already received must be processed first.
     ///
     /// @return true if this was the last reason
     boolean open(int reason) {

@@ -17,9 +17,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a request of a frame with Kafka's generated classes. Records stay slices of the frame.
+/// Decodes a frame into a request with Kafka's generated classes. Records remain slices of the
+/// frame.
 ///
-/// Of bytes behind a well-formed request nothing is said, as in Kafka: they are ignored.
+/// Trailing bytes after a well-formed request are ignored, as in Kafka.
 final class RequestDecoder {
     private static final int KEY_AND_VERSION_BYTES = 2 * Short.BYTES;
 
@@ -35,7 +36,7 @@ final class RequestDecoder {
         this.limits = limits;
     }
 
-    /// What a frame turned out to be.
+    /// The result of decoding a frame.
     sealed interface Decoded {
         record Call(
                 RequestHandler<ApiMessage, ApiMessage> handler,
@@ -43,24 +44,26 @@ final class RequestDecoder {
                 ApiMessage request)
                 implements Decoded {}
 
-        /// ApiVersions at a version that is not served. It alone is answered rather than refused:
-        /// the client learns from the answer which version to use instead.
+        /// An ApiVersions request with an unsupported version. Unlike other unsupported requests it
+        /// gets a response, from which the client learns the version to use.
         record UnknownApiVersions(
                 RequestHandler<ApiMessage, ApiMessage> handler, RequestContext context)
                 implements Decoded {}
 
-        /// Not a request that is served here; Kafka closes the connection without a word.
+        /// A malformed, unsupported or disallowed request. As in Kafka, the connection is closed
+        /// without a response.
         record Refused(String reason) implements Decoded {}
     }
 
-    /// The handler of the request in `frame`, found without decoding it; null if there is none.
+    /// Returns the handler for the request in `frame` without decoding the request; null if there
+    /// is none.
     @Nullable RequestHandler<ApiMessage, ApiMessage> peekHandler(ByteBuf frame) {
         return frame.readableBytes() < KEY_AND_VERSION_BYTES
                 ? null
                 : handler(frame.getShort(frame.readerIndex()));
     }
 
-    @SuppressWarnings("unchecked") // Its own schema decides what a handler is given.
+    @SuppressWarnings("unchecked") // The API key determines the request type.
     private @Nullable RequestHandler<ApiMessage, ApiMessage> handler(short apiKey) {
         return (RequestHandler<ApiMessage, ApiMessage>) router.handler(apiKey).orElse(null);
     }
@@ -71,20 +74,20 @@ final class RequestDecoder {
             return bareToken(frame, connection);
         }
         if (frame.readableBytes() < KEY_AND_VERSION_BYTES) {
-            return new Decoded.Refused("frame of " + frame.readableBytes() + " bytes");
+            return new Decoded.Refused("frame of " + frame.readableBytes() + " bytes is too short for a request header");
         }
         short apiKey = frame.getShort(frame.readerIndex());
         short version = frame.getShort(frame.readerIndex() + Short.BYTES);
         var handler = handler(apiKey);
         if (handler == null) {
-            return new Decoded.Refused("API key " + apiKey + " is not served");
+            return new Decoded.Refused("API key " + apiKey + " is not supported");
         }
         if (login.isPresent() && !login.get().admits(handler.key())) {
-            return new Decoded.Refused(handler.key() + " of a client that has to log in first");
+            return new Decoded.Refused(handler.key() + " request requires SASL authentication or re-authentication");
         }
         boolean served = version >= handler.minVersion() && version <= handler.maxVersion();
         if (!served && handler.key() != ApiKeys.API_VERSIONS) {
-            return new Decoded.Refused(handler.key() + " version " + version + " is not served");
+            return new Decoded.Refused(handler.key() + " version " + version + " is not supported");
         }
         try {
             var bytes = frame.nioBuffer();
@@ -96,13 +99,13 @@ final class RequestDecoder {
             // Most responses carry errors per entry only, so none can be built without decoding.
             return new Decoded.Refused(handler.key() + " request " + e.getMessage());
         } catch (RuntimeException e) {
-            // The generated readers throw whatever comes: underflow, schema, negative sizes.
+            // The generated readers throw various exceptions: underflow, schema, negative size.
             return new Decoded.Refused(
-                    handler.key() + " version " + version + " cannot be read: " + e);
+                    handler.key() + " version " + version + " request is malformed: " + e);
         }
     }
 
-    /// As if it had come in a request.
+    /// Wraps a raw SASL token, which follows SaslHandshake v0, in a SaslAuthenticate request.
     private Decoded bareToken(ByteBuf frame, Connection connection) {
         var key = ApiKeys.SASL_AUTHENTICATE;
         var handler = Objects.requireNonNull(handler(key.id));
@@ -137,7 +140,8 @@ final class RequestDecoder {
         return new Decoded.Call(handler, context, request);
     }
 
-    /// What an [Decoded.UnknownApiVersions] was, as far as it matters for refusing it.
+    /// Returns an empty request that substitutes for the undecoded body of a
+    /// [Decoded.UnknownApiVersions] when the error response is built.
     static ApiMessage anyApiVersionsRequest() {
         return new ApiVersionsRequestData();
     }

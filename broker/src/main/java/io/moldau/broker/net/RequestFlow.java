@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// One connection's requests, from the frame to the answer: each is started when those before it
-/// allow it, and answered when they are.
+/// Processes the requests of one connection, from frame to response. A request starts when the
+/// earlier ones allow it, and its response is written after theirs.
 ///
-/// Belongs to the connection's event loop.
+/// Confined to the connection's event loop.
 final class RequestFlow {
     private static final Logger LOGGER = LoggerFactory.getLogger(RequestFlow.class);
     private static final RareLog FAILURES = new RareLog(LOGGER, Level.ERROR);
@@ -39,10 +39,11 @@ final class RequestFlow {
     private final Deque<ByteBuf> postponed = new ArrayDeque<>(1);
     private boolean starting;
 
-    /// When the first of the postponed frames came; the others came with it.
+    /// The arrival time of the first pending frame. The other pending frames arrived in the same
+    /// read.
     private long arrivedNanos;
 
-    /// @param budget what the frames hold of it is given back
+    /// @param budget the budget to which the memory of processed frames is released
     RequestFlow(
             ChannelHandlerContext ctx,
             ConnectionInfo connection,
@@ -66,19 +67,20 @@ final class RequestFlow {
         this.times = times;
     }
 
-    /// Whether the client neither waits for an answer nor has to pause.
+    /// Returns true if the client has no request in flight and is not throttled.
     boolean isIdle() {
         return exchanges.isEmpty() && !throttle.isPausing();
     }
 
-    /// Others wait for memory: see [Throttle#cutShort()].
+    /// Ends throttling early if this connection holds memory while other connections are waiting
+    /// for it; see [Throttle#cutShort()].
     void letGoOfMemory() {
         if (!postponed.isEmpty() || frames.holdsHalfFrame()) {
             throttle.cutShort();
         }
     }
 
-    /// The connection ends, and nobody is made to pause any more.
+    /// Disables throttling because the connection is closing.
     void liftPause() {
         throttle.lift();
     }
@@ -87,7 +89,7 @@ final class RequestFlow {
         return exchanges.isEmpty() && postponed.isEmpty();
     }
 
-    /// Takes over a frame, and its bytes in the budget.
+    /// Takes ownership of a frame and of its reservation in the memory budget.
     void add(ByteBuf frame) {
         if (postponed.isEmpty()) {
             arrivedNanos = System.nanoTime();
@@ -96,16 +98,16 @@ final class RequestFlow {
         startPostponed();
     }
 
-    /// Forgets the frames that are not started.
+    /// Discards the frames that have not started.
     void dropPostponed() {
         postponed.forEach(this::letGo);
         postponed.clear();
     }
 
-    /// Starts what may be started, in order, and stops the reading while anything is left.
+    /// Starts pending requests in order as far as possible, and pauses reading while any remain.
     private void startPostponed() {
         if (starting) {
-            return; // A handler has answered at once; the loop below goes on by itself.
+            return; // Reentered by a synchronous response; the outer loop continues.
         }
         starting = true;
         try {
@@ -143,7 +145,7 @@ final class RequestFlow {
             }
             case RequestDecoder.Decoded.Refused(var reason) -> {
                 letGo(frame);
-                // What a client says that cannot be understood ends its connection.
+                // A rejected request closes the connection.
                 dropPostponed();
                 end.refuse(reason);
             }
@@ -186,7 +188,7 @@ final class RequestFlow {
         }
     }
 
-    /// Whatever a handler throws is the failure of one request.
+    /// Calls the handler. Anything that it throws fails only this request.
     private static CompletableFuture<ApiMessage> handle(RequestDecoder.Decoded.Call call) {
         try {
             return call.handler().handle(call.context(), call.request());
@@ -214,8 +216,9 @@ final class RequestFlow {
                         throttle.endWork(begun);
                     });
         } catch (RejectedExecutionException e) {
-            // The loop has ended, and with it the connection. Nobody else touches the exchange now.
-            LOGGER.atDebug().setCause(e).log("answer came after the endpoint had closed");
+            // The event loop has terminated and closed the connection, so no other thread accesses
+            // this request.
+            LOGGER.atDebug().setCause(e).log("discarding a response: the socket server is closed");
             letGo(exchange.takeFrame());
             AnswerWriter.discard(answer);
         }
@@ -243,8 +246,8 @@ final class RequestFlow {
         exchange.countIn(times, System.nanoTime());
     }
 
-    /// Kafka's error for what went wrong, in the schema's own words. Where the client waits for no
-    /// answer, a closed connection is the only sign it understands.
+    /// Completes a failed request with an error response. If the client expects no response,
+    /// closing the connection is the only way to report the failure.
     private static void fail(Exchange exchange, Throwable failure) {
         var known = Failure.of(exchange.context.apiKey(), failure);
         if (known.error() == Errors.UNKNOWN_SERVER_ERROR) {
@@ -268,7 +271,7 @@ final class RequestFlow {
             FAILURES.event()
                     .addKeyValue("api", exchange.context.apiKey())
                     .setCause(e)
-                    .log("request could not even be refused");
+                    .log("failed to build an error response");
             exchange.broken();
         }
     }

@@ -10,17 +10,17 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Takes an answer from its generated `write`. Small records go into the buffer with everything
-/// else; large ones stay where they are, and the buffer is cut around them.
+/// The [Writable] to which a response is serialized. Small record sets are copied into the buffer
+/// with the other fields. Large ones are not copied: the buffer is split at their positions.
 ///
 /// ```
 /// buffer    |length|header|topic…partition…|topic…partition…|…|
-/// cuts                                      ^1               ^2
+/// splits                                    ^1               ^2
 /// on the wire      buffer up to 1, payload 1, buffer up to 2, payload 2, the rest
 /// ```
 final class ResponseBuffer implements Writable {
-    /// Records of fewer bytes are copied. A `sendfile` of its own costs two system calls and a
-    /// write of what stands before it; copying this much costs less than either.
+    /// Smaller record sets are copied. A separate `sendfile` costs two system calls and a write of
+    /// the preceding bytes, which is more than a copy of this size costs.
     static final int OUT_OF_LINE_BYTES_MIN = 32 * 1024;
 
     private final ByteBuf out;
@@ -34,13 +34,13 @@ final class ResponseBuffer implements Writable {
         this.out = out;
     }
 
-    /// Bytes written so far, wherever they are.
+    /// Returns the number of bytes written so far, including record sets that were not copied.
     int sizeBytes() {
         return out.readableBytes() + bytesOutOfLine;
     }
 
-    /// What to hand to the channel, in order; from here on the channel owns it all. Called once,
-    /// after everything was written.
+    /// Returns the messages to write to the channel, in order, and transfers their ownership to the
+    /// caller. Called once, after the whole response has been serialized.
     List<Object> parts() {
         var parts = cuts.isEmpty() ? List.<Object>of(out) : cutParts();
         copied.forEach(RecordPayload::release);
@@ -67,7 +67,7 @@ final class ResponseBuffer implements Writable {
         return switch (records) {
             case RecordPayload payload -> new PayloadRegion(payload);
             case MemoryRecords memory -> Unpooled.wrappedBuffer(memory.buffer());
-            default -> throw new IllegalStateException("cannot send " + records.getClass());
+            default -> throw new IllegalStateException("unsupported records type: " + records.getClass());
         };
     }
 
@@ -82,7 +82,7 @@ final class ResponseBuffer implements Writable {
                 cuts.add(new Cut(out.writerIndex(), records));
                 bytesOutOfLine += size;
             }
-            default -> throw new IllegalArgumentException("cannot send " + records.getClass());
+            default -> throw new IllegalArgumentException("unsupported records type: " + records.getClass());
         }
     }
 
@@ -92,7 +92,7 @@ final class ResponseBuffer implements Writable {
         payload.readFully(room);
         if (room.hasRemaining()) {
             throw new IllegalStateException(
-                    "records of " + size + " bytes ended " + room.remaining() + " bytes early");
+                    "short read of " + size + " bytes of records: " + room.remaining() + " bytes are missing");
         }
         out.writerIndex(out.writerIndex() + size);
         copied.add(payload);
@@ -133,7 +133,8 @@ final class ResponseBuffer implements Writable {
         out.writeBytes(value.duplicate());
     }
 
-    /// Seven bits a byte, lowest first; the high bit says that more follow.
+    /// Writes seven bits per byte, least significant first. The high bit indicates that more bytes
+    /// follow.
     @Override
     public void writeUnsignedVarint(int value) {
         int rest = value;

@@ -10,16 +10,17 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/// Puts an answer into its frame: length, header, body.
+/// Encodes a response as a frame: length, header and body.
 final class ResponseEncoder {
-    /// Room for records that will be copied, beyond which the buffer grows as it is written.
+    /// The most space that is preallocated for copied records. The buffer grows if it needs more.
     private static final int ROOM_FOR_RECORDS_MAX = 128 * 1024;
 
     private ResponseEncoder() {}
 
-    /// @param version the body's; the request's own but for a refused ApiVersions
-    /// @return what to hand to the channel, in order. The answer's records are the channel's then;
-    ///   when this throws they still belong to the caller.
+    /// @param version the version of the body: that of the request, except for an unsupported
+    ///     ApiVersions request
+    /// @return the messages to write to the channel, in order. They take ownership of the
+    ///     response's records; if this method throws, the caller still owns them.
     static List<Object> encode(
             ByteBufAllocator allocator, RequestContext context, short version, ApiMessage answer) {
         if (version == SaslAuthenticateHandler.BARE_TOKEN) {
@@ -48,7 +49,7 @@ final class ResponseEncoder {
             answer.write(buffer, cache, version);
             if (buffer.sizeBytes() != Integer.BYTES + frameBytes) {
                 throw new IllegalStateException(
-                        "%s announced %s bytes and wrote %s"
+                        "%s response has a computed size of %s bytes, but %s were written"
                                 .formatted(
                                         context.apiKey(),
                                         frameBytes,

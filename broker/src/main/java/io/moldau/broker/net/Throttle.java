@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the client of one connection to its quotas as Kafka does: it is answered, told for how
-/// long it is to pause, and not read from meanwhile (KIP-219).
+/// Enforces client quotas on one connection as Kafka does (KIP-219): the response is sent
+/// immediately with the throttle time, and the connection is not read during that time.
 ///
-/// Belongs to the connection's event loop.
+/// Confined to the connection's event loop.
 final class Throttle {
     private final ChannelHandlerContext ctx;
     private final ConnectionInfo connection;
@@ -25,7 +25,7 @@ final class Throttle {
     private boolean lifted;
     private long inFlightBytes;
 
-    /// @param goOn called after a pause
+    /// @param goOn runs when throttling ends
     Throttle(
             ChannelHandlerContext ctx,
             ConnectionInfo connection,
@@ -39,14 +39,14 @@ final class Throttle {
         this.goOn = goOn;
     }
 
-    /// Whether no request is to be started.
+    /// Returns true while the connection is throttled and no request may start.
     boolean isPausing() {
         return pause != null;
     }
 
-    /// Work for the client begins on this thread.
+    /// Starts measuring this thread's time for the client's request quota.
     ///
-    /// @return to be given to [#endWork]
+    /// @return the value to pass to [#endWork]
     long beginWork() {
         return WorkTime.begin(use.time());
     }
@@ -59,7 +59,7 @@ final class Throttle {
 
     /// Resolves the quotas of a request that is about to start.
     ///
-    /// @return false if the request must wait for the end of a pause; see [ClientUse#begin]
+    /// @return false if the request must wait until throttling ends; see [ClientUse#begin]
     boolean admits(RequestContext context, ApiMessage request, int requestBytes) {
         long delayMs =
                 use.begin(
@@ -84,9 +84,10 @@ final class Throttle {
         return use.coversProduce(inFlightBytes);
     }
 
-    /// A request was carried out.
+    /// Records a completed request, and throttles the connection if the client has exceeded a
+    /// quota.
     ///
-    /// @param answer null if there is none
+    /// @param answer null if the request has no response
     void onAnswer(Exchange exchange, @Nullable ApiMessage answer) {
         inFlightBytes -= exchange.requestBytes;
         long pauseMs = use.end(exchange.request, exchange.requestBytes);
@@ -113,14 +114,15 @@ final class Throttle {
 
     private void end() {
         pause = null;
-        long begun = beginWork(); // What arrived before the pause is carried out here.
+        long begun = beginWork(); // The pending requests are processed here.
         frames.goOn(ReadGate.OVER_QUOTA, ctx);
         goOn.run();
         endWork(begun);
     }
 
-    /// Others wait for memory that this connection holds: what has arrived is carried out now. What
-    /// the client owes it owes still, and pauses for after its next answer.
+    /// Ends the current throttling early, so that received requests are processed and release the
+    /// memory that other connections are waiting for. The recorded usage remains, so the client is
+    /// throttled again after its next response.
     void cutShort() {
         if (pause != null) {
             pause.cancel(false);
@@ -128,7 +130,8 @@ final class Throttle {
         }
     }
 
-    /// The connection ends: what has arrived is carried out without a pause.
+    /// Disables throttling because the connection is closing. Received requests are processed
+    /// without delay.
     void lift() {
         lifted = true;
         cutShort();

@@ -5,8 +5,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// Writes into an answer for how long its client pauses. All answers but a few have a field for it,
-/// and no common type.
+/// Sets `throttleTimeMs` in a response. Almost all response classes have the field, but they share
+/// no interface for it.
 final class ThrottleTime {
     private static final ClassValue<MethodHandle> SETTERS =
             new ClassValue<>() {
@@ -34,7 +34,7 @@ final class ThrottleTime {
             SETTERS.get(answer.getClass())
                     .invokeExact(answer, (int) Math.min(ms, Integer.MAX_VALUE));
         } catch (Throwable e) {
-            throw new IllegalStateException("an answer takes no throttle time", e);
+            throw new IllegalStateException("failed to set the throttle time of a response", e);
         }
     }
 }

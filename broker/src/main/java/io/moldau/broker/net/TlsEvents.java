@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Translates what happens to a connection's encryption into what [ConnectionHandler] knows: who is
-/// there, no more input, closed.
-@SuppressWarnings("FutureReturnValueIgnored") // Whether a close succeeds, nobody waits to hear.
+/// Translates TLS events for [ConnectionHandler] into a completed handshake, the end of input or a
+/// closed connection.
+@SuppressWarnings("FutureReturnValueIgnored") // The result of a close is unused.
 final class TlsEvents extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TlsEvents.class);
     private static final RareLog FAILURES = new RareLog(LOGGER, Level.WARN);
@@ -30,7 +30,7 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
     private final SslHandler tls;
     private final Consumer<SSLSession> onAgreed;
 
-    /// @param onAgreed told once, before anything that the client says
+    /// @param onAgreed called once when the handshake succeeds, before the first request is read
     TlsEvents(String listener, SslHandler tls, Consumer<SSLSession> onAgreed) {
         this.listener = listener;
         this.tls = tls;
@@ -45,7 +45,8 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
             case SslHandshakeCompletionEvent handshake -> failed(ctx, handshake.cause());
             case SslCloseCompletionEvent close when close.isSuccess() ->
                     ctx.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
-            // Past SslHandler, which would wait for seconds to say goodbye to somebody who left.
+            // Bypass SslHandler, which would wait for seconds to send close_notify to a client that
+            // has disconnected.
             case ChannelInputShutdownEvent _ when !tls.handshakeFuture().isDone() ->
                     ctx.pipeline().firstContext().close();
             default -> ctx.fireUserEventTriggered(event);
@@ -61,7 +62,8 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// A handshake that fails is heard of twice, as an event and as an exception.
+    /// Logs a failure and closes the connection. A failed handshake is reported twice, as an event
+    /// and as an exception, but is logged once.
     private void failed(ChannelHandlerContext ctx, Throwable cause) {
         boolean leftSilently = cause instanceof ClosedChannelException;
         if (ctx.channel().isOpen() && !leftSilently) {
@@ -71,7 +73,7 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
                     .addKeyValue("client", client)
                     .addKeyValue("listener", listener)
                     .addKeyValue("reason", reason)
-                    .log("connection closed: no encryption could be agreed upon");
+                    .log("closing the connection: TLS handshake or decryption failed");
         }
         ctx.close();
     }
@@ -80,7 +82,8 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
         return client instanceof InetSocketAddress inet ? inet.getHostString() : "";
     }
 
-    /// Netty repeats what came in the clear, which may be a password.
+    /// Returns the reason to log. Netty's message for non-TLS input contains the received bytes,
+    /// which may include a password.
     static String reason(Throwable cause) {
         return cause instanceof NotSslRecordException
                 ? "the client does not speak TLS"

@@ -5,10 +5,13 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 
-/// Netty's own, but for two things. What is written is encrypted where it lies: Netty would gather
-/// it into pieces of 16 KB first, which Java's records do not quite hold, so that nearly every byte
-/// was copied once more. And of a handshake that fails when its client has left nobody is there to
-/// hear, while Netty would log a stack trace each time.
+/// Netty's [SslHandler] with two changes.
+///
+/// - Writes are encrypted without being coalesced. Netty would first gather them into 16 KB
+///   buffers, which slightly exceed the JDK's TLS record payload, so nearly every byte would be
+///   copied once more.
+/// - A handshake failure after the client has disconnected is ignored. Netty would log a stack
+///   trace for each.
 final class TlsHandler extends SslHandler {
     TlsHandler(SSLEngine engine, Executor handshakes) {
         super(engine, false, handshakes);

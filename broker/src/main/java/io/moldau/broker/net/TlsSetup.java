@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Puts TLS at the head of a new connection's pipeline, and takes its place until the engine
-/// exists.
+/// Adds TLS at the head of a new connection's pipeline, and acts as a placeholder until the SSL
+/// engine exists.
 ///
 /// The socket is not read during that time, except that Netty drains it when the client shuts down
 /// its output. Those bytes are not decrypted and must not be handled as requests.
@@ -52,7 +52,7 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
                     .addKeyValue("client", channel.remoteAddress())
                     .addKeyValue("listener", handler.listener())
                     .setCause(failure)
-                    .log("connection closed: the SSL engine factory returned no engine");
+                    .log("closing the connection: the SSL engine factory returned no engine");
             var _ = channel.close();
         } else if (channel.isOpen()) {
             var encryption = new TlsHandler(engine, handshakes);

@@ -1,12 +1,11 @@
-/// The only room with sockets: frames in, answers out, in the order in which the requests came.
+/// The client listeners: reads request frames and writes responses in request order.
 ///
-/// What lives here: listeners and their limits, cutting the byte stream into frames, decoding and
-/// encoding with Kafka's own message classes, back-pressure, and the bound on memory that requests
-/// in flight may hold. What a request means is `broker.api`'s business. What it may touch:
-/// `broker.api` and Netty; nothing that blocks. Who calls it: the wiring of the node, once.
+/// This package implements connection limits, framing, decoding and encoding with Kafka's message
+/// classes, back pressure, and the memory limit for in-flight requests. The handlers in
+/// `broker.api` process the requests. The code runs on Netty event loops and must not block.
 ///
-/// A connection belongs to one event loop, which alone touches its state; only [MemoryBudget] and
-/// the connection counters are shared between loops.
+/// Each connection's state is confined to one event loop. Only [MemoryBudget] and the connection
+/// counters are shared between event loops.
 @NullMarked
 package io.moldau.broker.net;
 

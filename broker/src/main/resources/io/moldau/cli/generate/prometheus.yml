@@ -1,5 +1,5 @@
-# Scrapes the nodes of a cluster, at their operator's ports (admin.listen).
-#   moldau generate alerts > moldau-alerts.yml      beside this file
+# Scrapes the admin endpoints (admin.listen) of a cluster's nodes.
+#   moldau generate alerts > moldau-alerts.yml      in the same directory as this file
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

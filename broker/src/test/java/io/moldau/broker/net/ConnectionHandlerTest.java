@@ -64,7 +64,7 @@ final class ConnectionHandlerTest {
         assertThat(channel.isActive()).isTrue();
     }
 
-    /// It is the others' memory that it lacks.
+    /// The connection is not stalled: other connections hold the memory that it needs.
     @Test
     void isLeftAloneWhileItWaitsForMemoryItself() {
         // given

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Records on their way from file to client.
+/// Tests the transfer of records from a file to the client.
 final class EndpointAnswerTest {
     private static final int FILE_BYTES = 4_000_000;
     private static final int LARGE = 1_000_000;
@@ -159,7 +159,7 @@ final class EndpointAnswerTest {
             }
 
             // then
-            assertThat(handledUnread).isLessThan(10); // The sockets' buffers take two or three.
+            assertThat(handledUnread).isLessThan(10); // The socket buffers hold two or three.
             assertThat(started).allSatisfy(p -> await().untilAtomic(p.releases, is(1)));
         }
     }
@@ -175,7 +175,7 @@ final class EndpointAnswerTest {
         try (var broker = EndpointFixture.start(fetching(payloads))) {
             var client = broker.client();
             client.send(fetch(1));
-            await().until(() -> payloads.get(1).releases.get() == 1); // Encoded.
+            await().until(() -> payloads.get(1).releases.get() == 1); // The response is encoded.
 
             // when
             client.close();

@@ -26,26 +26,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What each case does was looked up in a Kafka 4.3.1 on the wire.
+/// Tests malformed and unsupported requests. The expected behavior was observed on Kafka 4.3.1.
 final class EndpointBadInputTest {
     private static final int FRAME_BYTES_MAX = 10_000;
 
-    static Stream<Arguments> refused() {
+    static Stream<Arguments> invalidFrames() {
         return Stream.of(
                 arguments("negative length", length(-1)),
                 arguments("the largest length", length(Integer.MAX_VALUE)),
                 arguments("length just over the limit", length(FRAME_BYTES_MAX + 1)),
                 arguments("empty frame", length(0)),
                 arguments("frame shorter than a header", withLength(new byte[3])),
-                arguments("header cut off", withLength(new byte[] {0, 3, 0, 9, 0, 0})),
+                arguments("truncated header", withLength(new byte[] {0, 3, 0, 9, 0, 0})),
                 arguments("unknown key", header(500, 0)),
                 arguments("negative key", header(-1, 0)),
-                arguments("key that exists no more", header(4, 0)),
-                arguments("key of the controller", header(52, 0)),
+                arguments("key of a removed API", header(4, 0)),
+                arguments("key of a controller API", header(52, 0)),
                 arguments("unknown version", header(3, 99)),
                 arguments("negative version", header(3, -1)),
-                arguments("version that is advertised and yet refused", header(0, 2)),
-                arguments("body cut off", header(3, 1)),
+                arguments("version that is advertised but rejected", header(0, 2)),
+                arguments("truncated body", header(3, 1)),
                 arguments("more elements than bytes", header(3, 1, 0x7f, 0xff, 0xff, 0xff)),
                 arguments("an HTTP request", "GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII)));
     }
@@ -66,7 +66,7 @@ final class EndpointBadInputTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("refused")
+    @MethodSource("invalidFrames")
     void closesTheConnectionAfterAnsweringWhatCameBefore(String what, byte[] bytes) {
         try (var broker = start()) {
             // given
@@ -130,7 +130,7 @@ final class EndpointBadInputTest {
         }
     }
 
-    /// APIS.md, trap 1.
+    /// The error response uses version 0, which every client can parse.
     @Test
     void answersAnUnknownVersionOfApiVersionsAtVersionZero() {
         var versions =
@@ -155,7 +155,7 @@ final class EndpointBadInputTest {
         }
     }
 
-    /// APIS.md, trap 1: the client cannot know yet whether the broker is one that writes tags.
+    /// The client does not know yet whether the broker supports tagged fields.
     @Test
     void neverTagsTheHeaderOfApiVersions() {
         var versions = new ApiVersionsHandler(List.of(), BrokerFeatures::none, () -> "c", 1);
@@ -174,11 +174,11 @@ final class EndpointBadInputTest {
             // then
             assertThat(content.getInt(0)).isEqualTo(9);
             assertThat(content.getShort(4)).isEqualTo(Errors.NONE.code());
-            assertThat(content.get(6)).isEqualTo((byte) 2); // One element, in compact notation.
+            assertThat(content.get(6)).isEqualTo((byte) 2); // A compact array of one element.
         }
     }
 
-    /// APIS.md, trap 7: a few bytes must not make the decoder reserve a gigabyte.
+    /// A small request must not make the decoder allocate a gigabyte.
     @Test
     void refusesAnArrayOfMoreThanAMillionElements() {
         var reached = new AtomicInteger();
@@ -192,7 +192,7 @@ final class EndpointBadInputTest {
         try (var broker = EndpointFixture.start(lookup)) {
             // given
             int elements = 1_000_001;
-            var content = ByteBuffer.allocate(14 + 2 * elements); // As many empty names.
+            var content = ByteBuffer.allocate(14 + 2 * elements); // Empty topic names.
             content.putShort((short) 3).putShort((short) 1).putInt(1).putShort((short) -1);
             content.putInt(elements);
             var client = broker.client();
@@ -206,7 +206,6 @@ final class EndpointBadInputTest {
         }
     }
 
-    /// APIS.md, trap 7.
     @Test
     void refusesMoreThanTenThousandTaggedFields() {
         try (var broker = EndpointFixture.start(Toy.prompt(ApiKeys.METADATA))) {
@@ -217,7 +216,7 @@ final class EndpointBadInputTest {
             varint(content, tags);
             for (int tag = 0; tag < tags; tag++) {
                 varint(content, tag);
-                content.put((byte) 0); // No content.
+                content.put((byte) 0); // An empty field.
             }
             var client = broker.client();
 

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// An endpoint on a free port of the loopback, and its clients. Closing it demands that every
-/// buffer was given back.
+/// An [Endpoint] on a free loopback port, and its clients. Closing it asserts that every buffer was
+/// released.
 final class EndpointFixture implements AutoCloseable {
     static {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);

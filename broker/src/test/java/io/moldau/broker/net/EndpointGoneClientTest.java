@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients that do not wait for what they have asked for.
+/// Tests clients that disconnect without waiting for their responses.
 class EndpointGoneClientTest {
     private static final int COUNT = 500;
     private static final List<Integer> ALL = IntStream.range(0, COUNT).boxed().toList();
 
     private final List<Integer> seen = new CopyOnWriteArrayList<>();
 
-    /// Does its work elsewhere, and answers later.
+    /// Returns a handler that completes asynchronously on another thread.
     private Toy<ProduceRequestData, ProduceResponseData> produce() {
         return new Toy<>(
                 ApiKeys.PRODUCE,
@@ -94,7 +94,8 @@ class EndpointGoneClientTest {
         }
     }
 
-    /// What the client had sent is in the socket when the reset comes, and the first answer fails.
+    /// The requests are still in the socket buffer when the reset arrives, and writing the first
+    /// response fails.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void carriesOutWhatArrivedBeforeTheClientResetItsConnection(boolean epoll) {
@@ -149,7 +150,7 @@ class EndpointGoneClientTest {
     void carriesOutWhatWasSentBeforeTheNodeStops() {
         try (var fixture = EndpointFixture.start(produce())) {
             fixture.client().send(produces(0));
-            await().until(() -> !seen.isEmpty()); // The node has taken the connection.
+            await().until(() -> !seen.isEmpty()); // The connection has been accepted.
 
             // when
             fixture.endpoint.close();

@@ -24,12 +24,12 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
-/// What a client, or many of them, cannot make the broker do.
+/// Tests the memory limit, the idle timeout and the connection limits.
 final class EndpointLimitsTest {
     private final BlockingQueue<CompletableFuture<ProduceResponseData>> produces =
             new LinkedBlockingQueue<>();
 
-    /// Some client has ended its connection.
+    /// Counted down when any client disconnects.
     private final CountDownLatch left = new CountDownLatch(1);
 
     private final Toy<ProduceRequestData, ProduceResponseData> produceLater =
@@ -86,7 +86,7 @@ final class EndpointLimitsTest {
         }
     }
 
-    /// A length costs four bytes to send, and must not be worth a hundred megabytes.
+    /// A four-byte length prefix must not make the broker allocate a hundred megabytes.
     @Test
     void ordersLittleMemoryOnALengthAlone() throws InterruptedException {
         try (var broker =
@@ -131,7 +131,7 @@ final class EndpointLimitsTest {
         }
     }
 
-    /// Each has half of what the other needs.
+    /// Each partial frame holds memory that the others need in order to complete.
     @Test
     void finishesFramesThatGrowIntoOneAnother() throws InterruptedException {
         try (var broker =
@@ -239,7 +239,8 @@ final class EndpointLimitsTest {
         }
     }
 
-    /// Else a few dozen that come at once fill the backlog, and some of them wait for a minute.
+    /// Otherwise a few dozen simultaneous connections would fill the listen backlog, and some would
+    /// wait for a minute.
     @Test
     void acceptsWhoComesWhileItIsBusyWithOthers() {
         var entered = new AtomicInteger();

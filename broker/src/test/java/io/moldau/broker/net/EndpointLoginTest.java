@@ -41,7 +41,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Who a connection belongs to, as frames tell it.
+/// Tests SASL and TLS client authentication at the level of frames.
 class EndpointLoginTest {
     private static final long SESSION_MS = 60_000;
 
@@ -125,7 +125,7 @@ class EndpointLoginTest {
         }
     }
 
-    /// As kafka-python 2.0.2 does.
+    /// kafka-python 2.0.2 sends raw tokens after SaslHandshake v0.
     @Test
     void aTokenMayComeWithoutARequestAroundIt() {
         try (var endpoint = startAskingForPasswords()) {

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Plug-ins that work, block or throw, on an endpoint with one network thread.
+/// Tests plug-ins that succeed, block or throw, on a server with one network thread.
 class EndpointPluginsTest {
     private static final String BUILDER = "principal.builder.class";
     private static final String HANDLER =
@@ -117,7 +117,7 @@ class EndpointPluginsTest {
         public void close() {}
     }
 
-    /// Takes its certificate from a key of its own, and does not expose it.
+    /// Reads its certificate from a custom setting and does not expose its key store.
     public static final class Factory extends DefaultSslEngineFactory {
         @Override
         public void configure(Map<String, ?> configs) {
@@ -160,7 +160,7 @@ class EndpointPluginsTest {
         await().until(() -> !RESUME.hasQueuedThreads());
     }
 
-    /// The listener EXT, and a second one without security.
+    /// Starts the listener EXT and a second listener without security.
     private EndpointFixture start(String protocol, Map<String, String> more) {
         var settings = new HashMap<>(more);
         settings.put("listeners", "EXT://127.0.0.1:0");
@@ -214,7 +214,8 @@ class EndpointPluginsTest {
                         }));
     }
 
-    /// Sends everything at once, so that the Metadata request is there before the principal is.
+    /// Sends everything at once, so that the Metadata request arrives before the principal is
+    /// built.
     private static WireClient connect(EndpointFixture endpoint, String protocol) {
         var client =
                 protocol.endsWith("SSL")

@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 final class EndpointTest {
-    /// Requests that reached the handler, which answers when the test says so.
+    /// The futures of requests that reached the handler. The test completes them.
     private final BlockingQueue<CompletableFuture<ProduceResponseData>> produces =
             new LinkedBlockingQueue<>();
 
@@ -187,7 +187,7 @@ final class EndpointTest {
         }
     }
 
-    /// APIS.md, trap 3: there is no other way to tell the client.
+    /// With `acks=0`, closing the connection is the only way to report an error.
     @Test
     void closesWhenAProduceThatWantsNoAnswerFails() {
         var produce =
@@ -237,7 +237,7 @@ final class EndpointTest {
                 new Toy<MetadataRequestData, MetadataResponseData>(
                         ApiKeys.METADATA,
                         (_, _) -> {
-                            throw new IllegalStateException("a mistake, made on purpose");
+                            throw new IllegalStateException("injected handler failure");
                         });
         try (var broker = EndpointFixture.start(lookup)) {
             // given

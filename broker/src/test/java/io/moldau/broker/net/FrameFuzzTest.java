@@ -23,16 +23,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/// Throws broken frames at a connection. It may answer, wait for more or close; it may not throw,
-/// keep memory or grow.
+/// Sends malformed frames to a connection. The connection may respond, wait for more input or
+/// close. It must not throw, leak memory or grow without bound.
 ///
-/// `-Dfuzz.inputs=1000000` runs as many, `-Dfuzz.seed=…` repeats a run; the seed of a failed run is
-/// in its message.
+/// `-Dfuzz.inputs=1000000` sets the number of inputs and `-Dfuzz.seed=…` repeats a run. A failure
+/// message includes the seed.
 final class FrameFuzzTest {
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 20_000);
     private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
 
-    /// Whatever is thrown, a few chunks of the pool are enough for it.
+    /// No input may need more than a few chunks of the pool.
     private static final long POOL_BYTES_MAX = 8 * 1024 * 1024;
 
     private final Random random = new Random(SEED);
@@ -63,13 +63,14 @@ final class FrameFuzzTest {
 
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         System.out.printf(
-                "frame fuzzing: %s inputs, %.0f per second, %s answers, %s connections closed%n",
+                "frame fuzzing: %s inputs, %.0f per second, %s responses, %s connections closed%n",
                 INPUTS, INPUTS / seconds, answers, closes);
         assertThat(answers).isPositive();
         assertThat(closes).isPositive();
     }
 
-    /// Every key has a handler, which answers at once or later, keeps the frame or not, or fails.
+    /// Every API key has a handler that responds immediately, responds later or fails. The Produce
+    /// handler retains its frame.
     private RequestRouter router() {
         var handlers = new ArrayList<RequestHandler<?, ?>>();
         for (var key : ApiKeys.values()) {
@@ -131,7 +132,7 @@ final class FrameFuzzTest {
         return frame;
     }
 
-    /// Somewhere in the frame stands a count or a length that promises the world.
+    /// Overwrites four bytes at a random position with an extreme count or length.
     private byte[] withLie(byte[] frame) {
         int[] lies = {Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 1_000_001, 0x00ffffff, 10_001};
         if (frame.length > 14) {
@@ -188,7 +189,7 @@ final class FrameFuzzTest {
         }
         closes += channel.isActive() ? 0 : 1;
         channel.close().syncUninterruptibly();
-        do { // Each answer may let in a request that arrived before the end.
+        do { // Each response may start a request that arrived before the close.
             runShard();
             channel.runPendingTasks();
         } while (!shard.isEmpty());

@@ -25,7 +25,7 @@ final class FrameReaderPropertyTest {
     private static final long BUDGET_BYTES = 250_000;
     private static final PooledByteBufAllocator POOL = Frames.pool();
 
-    /// Frames of all sizes around those at which the reader changes its ways.
+    /// Generates frame sizes around the thresholds at which the reader changes its buffering.
     @Provide
     Arbitrary<List<Integer>> sizes() {
         return Arbitraries.oneOf(
@@ -37,8 +37,8 @@ final class FrameReaderPropertyTest {
                 .ofMaxSize(25);
     }
 
-    /// However the network cuts the stream, and however often the gate shuts, the same frames come
-    /// out, and nothing is held afterwards.
+    /// The reader delivers the same frames however the stream is split and however often the gate
+    /// closes, and holds no memory afterwards.
     @Property(tries = 200)
     void findsTheSameFramesInAnySplit(@ForAll("sizes") List<Integer> sizes, @ForAll long seed) {
         var random = new Random(seed);
@@ -62,7 +62,7 @@ final class FrameReaderPropertyTest {
         socket.close();
     }
 
-    /// Wherever a connection ends, everything it held is given back.
+    /// All memory is released, whatever the position at which the connection closes.
     @Property(tries = 200)
     void holdsNothingOnceClosed(
             @ForAll("sizes") List<Integer> sizes, @ForAll long seed, @ForAll double where) {
@@ -83,7 +83,7 @@ final class FrameReaderPropertyTest {
         frames.forEach(frame -> stream.putInt(frame.length).put(frame));
         stream.flip();
         var segments = new ArrayList<byte[]>();
-        // Down to single bytes, but for long streams: a thousand cuts are enough.
+        // Segments can be single bytes, but a long stream is split only about a thousand times.
         int largest = Math.max(1 << random.nextInt(0, 17), total / 500);
         while (stream.hasRemaining()) {
             var segment = new byte[Math.min(random.nextInt(1, largest + 1), stream.remaining())];
@@ -93,7 +93,8 @@ final class FrameReaderPropertyTest {
         return segments;
     }
 
-    /// Reads as a channel does: asks for a buffer, fills it as far as bytes are there, hands it on.
+    /// Reads as a Netty channel does: allocates a buffer, fills it with the available bytes and
+    /// passes it to the reader.
     private static final class ToySocket implements FrameReader.Receiver {
         private final EmbeddedChannel channel = new EmbeddedChannel();
         private final MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
@@ -132,7 +133,7 @@ final class FrameReaderPropertyTest {
             }
         }
 
-        /// Every frame is let go of at once, so memory is never what keeps the gate shut.
+        /// Every frame is released immediately, so lack of memory never keeps the gate closed.
         void openTheGate() {
             while (!gate.isOpen()) {
                 channel.runPendingTasks();
@@ -156,7 +157,7 @@ final class FrameReaderPropertyTest {
 
         @Override
         public void onNoMoreFrames() {
-            // What came is all that is asked about.
+            // The tests check only the received frames.
         }
 
         @Override

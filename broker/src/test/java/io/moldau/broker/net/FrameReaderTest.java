@@ -39,7 +39,7 @@ final class FrameReaderTest implements FrameReader.Receiver {
 
     @Override
     public void onNoMoreFrames() {
-        // What came is all that is asked about.
+        // The tests check only the received frames.
     }
 
     @Override
@@ -59,7 +59,7 @@ final class FrameReaderTest implements FrameReader.Receiver {
         reader.onBytes(context, Unpooled.buffer(Integer.BYTES + 1).writeInt(bytes).writeByte(0));
     }
 
-    /// As the socket does: into the buffer that it is lent.
+    /// Reads into the buffer that the allocator provides, as the socket does.
     private void read(int bytes) {
         int left = bytes;
         while (left > 0) {
@@ -70,7 +70,7 @@ final class FrameReaderTest implements FrameReader.Receiver {
         }
     }
 
-    /// Kerberos has tokens without a byte.
+    /// Kerberos uses empty tokens.
     @Test
     void anEmptyFrameIsThereWithItsLength() {
         // when

@@ -14,11 +14,11 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Requests as a client puts them on the wire.
+/// Encodes requests and decodes responses as a client does.
 final class Frames {
     private Frames() {}
 
-    /// A whole frame, its length included.
+    /// Returns a complete frame, including its length prefix.
     static byte[] frame(ApiKeys key, int version, int correlationId, ApiMessage body) {
         var header =
                 new RequestHeaderData()
@@ -54,7 +54,7 @@ final class Frames {
         return MessageUtil.toByteBufferAccessor(message, version).buffer();
     }
 
-    /// Reads `content`, which is a frame without its length, into `answer`.
+    /// Decodes `content`, a frame without its length prefix, into `answer`.
     static <S extends ApiMessage> S answer(S answer, int version, ByteBuffer content) {
         var key = ApiKeys.forId(answer.apiKey());
         content.position(key.responseHeaderVersion((short) version) == 0 ? 4 : 5);
@@ -66,7 +66,7 @@ final class Frames {
         return frame(ApiKeys.METADATA, 9, correlationId, new MetadataRequestData().setTopics(null));
     }
 
-    /// A Produce whose records are `content`, whatever that is.
+    /// Returns a Produce request whose records are the arbitrary bytes `content`.
     static byte[] produce(int correlationId, int acks, byte[] content) {
         var partition =
                 new PartitionProduceData()
@@ -83,7 +83,7 @@ final class Frames {
         return ((MemoryRecords) topic.partitionData().getFirst().records()).buffer();
     }
 
-    /// A pool of one arena with chunks of 1 MiB, which tells what is in use.
+    /// Returns a pool with one arena and 1 MiB chunks that reports its memory usage exactly.
     static PooledByteBufAllocator pool() {
         return new PooledByteBufAllocator(true, 0, 1, 8192, 7, 0, 0, false);
     }

@@ -22,7 +22,7 @@ final class MemoryBudgetTest {
         await("small", 10);
 
         // when
-        budget.giveBack(50); // Enough for the small one only, which stands behind.
+        budget.giveBack(50); // Enough only for the small one, which is second in the queue.
         var early = List.copyOf(granted);
         budget.giveBack(50);
 
@@ -105,7 +105,7 @@ final class MemoryBudgetTest {
         assertThat(granted).containsExactly("grower");
     }
 
-    /// They would wait for one another forever.
+    /// Otherwise the waiters would deadlock.
     @Test
     void letsOneOfThoseWhoHoldItAllGoBeyondTheBound() {
         // given

@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Well-formed frames of every API key and version, with values of every kind, made from the
-/// schemas that the generated classes carry.
+/// Generates well-formed frames with random values for every API key and version, from the schemas
+/// of Kafka's generated classes.
 final class RandomMessages {
     private final Random random;
     private final List<ApiKeys> keys =
@@ -29,7 +29,7 @@ final class RandomMessages {
         this.random = random;
     }
 
-    /// A frame without its length.
+    /// Returns a request frame without its length prefix.
     byte[] nextRequest() {
         var key = keys.get(random.nextInt(keys.size()));
         short version = (short) random.nextInt(key.oldestVersion(), key.latestVersion(true) + 1);
@@ -53,7 +53,7 @@ final class RandomMessages {
                 .array();
     }
 
-    /// Any message of `schema`, be it a request's or an answer's.
+    /// Returns a random message of a request or response schema.
     ByteBuffer body(Schema schema) {
         var values = struct(schema);
         var body = ByteBuffer.allocate(schema.sizeOf(values));
@@ -118,7 +118,7 @@ final class RandomMessages {
             case "BYTES", "COMPACT_BYTES", "NULLABLE_BYTES", "COMPACT_NULLABLE_BYTES" -> bytes();
             case "RECORDS", "COMPACT_RECORDS", "NULLABLE_RECORDS", "COMPACT_NULLABLE_RECORDS" ->
                     MemoryRecords.readableRecords(bytes());
-            default -> throw new IllegalArgumentException("no values for " + name);
+            default -> throw new IllegalArgumentException("unsupported type " + name);
         };
     }
 

@@ -26,8 +26,8 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
-/// A client that always has requests on their way. Each is said to have kept a thread busy for a
-/// second, beside which it does not matter how busy the machine is.
+/// Tests `request_percentage` with a client that always has requests in flight. Each request is
+/// charged one second of thread time, so the load on the machine does not affect the result.
 class RequestTimeKeptTest {
     private static final double PERCENT = 5000;
     private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -49,7 +49,7 @@ class RequestTimeKeptTest {
         return quotas;
     }
 
-    /// As a partition's thread does that has worked for the client.
+    /// Charges thread time to the client, as a shard thread does.
     private CompletableFuture<MetadataResponseData> serve(RequestContext context) {
         long now = System.nanoTime();
         begunNanos.add(now);
@@ -63,7 +63,7 @@ class RequestTimeKeptTest {
         var router =
                 new RequestRouter(
                         List.of(new Toy<>(ApiKeys.METADATA, (context, _) -> serve(context))));
-        var paused = new ArrayList<Integer>(); // After which requests.
+        var paused = new ArrayList<Integer>(); // Indexes of the throttled requests.
 
         // when
         try (var endpoint = Endpoint.bind(EndpointFixture.loopback(), router, quotas());

@@ -23,13 +23,13 @@ final class ResponseEncoderTest {
     private static final int MESSAGES_PER_VERSION = 5;
     private static final PooledByteBufAllocator POOL = Frames.pool();
 
-    /// Kafka's own way to bytes is the dull one to compare with: header and body, each into a
-    /// buffer of its own.
+    /// The reference is Kafka's serialization, which writes the header and the body to separate
+    /// buffers.
     @ParameterizedTest
     @EnumSource(ApiKeys.class)
     void writesTheBytesThatKafkaWrites(ApiKeys key) {
         if (!key.hasValidVersion()) {
-            return; // A key that is only a number by now.
+            return; // The API has been removed.
         }
         var random = new RandomMessages(new Random(key.id));
         for (short version : key.allVersions()) {

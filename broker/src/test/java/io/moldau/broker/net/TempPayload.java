@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A stretch of a file that counts how often it was released.
+/// A file slice that counts how often it was released.
 final class TempPayload implements RecordPayload {
     private final FileChannel channel;
     private final long position;
@@ -22,7 +22,7 @@ final class TempPayload implements RecordPayload {
         this.sizeBytes = sizeBytes;
     }
 
-    /// Payloads over one file of `sizeBytes` bytes, of which the n-th is `(byte) (n * 31)`.
+    /// Creates a file of `sizeBytes` bytes in which byte n is `(byte) (n * 31)`.
     static FileChannel file(Path directory, int sizeBytes) {
         try {
             var channel =

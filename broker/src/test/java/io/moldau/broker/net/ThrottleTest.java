@@ -32,7 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A client that may produce 100 bytes in a second, and has produced a thousand.
+/// Each test starts with a client that has a quota of 100 bytes per second and has produced 1,000
+/// bytes.
 final class ThrottleTest {
     private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -55,7 +56,7 @@ final class ThrottleTest {
                             NetConfig.of(List.of()).withIdleMsMax(2_000))
                     .bound(quotas());
 
-    /// What the threads that worked for the client have not accounted for yet.
+    /// The thread time that has not yet been charged to the client's quota.
     private WorkTime time = new WorkTime();
 
     private CompletableFuture<ApiMessage> work(RequestContext context) {

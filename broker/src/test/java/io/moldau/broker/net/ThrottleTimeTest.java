@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ThrottleTimeTest {
-    /// Old versions have no field for it, and some answers none at all.
+    /// Old versions, and some responses in all versions, have no throttle time field.
     @ParameterizedTest
     @EnumSource(ApiKeys.class)
     void everyAnswerCanBeWrittenAfterwards(ApiKeys key) {

@@ -11,11 +11,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A handler that does what a test wants. Produce keeps its frame and pipelines, as the real one.
+/// A handler that runs a function supplied by the test. For Produce it retains the frame and allows
+/// pipelining, as the real handler does.
 record Toy<Q extends ApiMessage, S extends ApiMessage>(
         ApiKeys key, BiFunction<RequestContext, Q, CompletableFuture<S>> does)
         implements RequestHandler<Q, S> {
-    /// Answers at once, with the schema's default answer.
+    /// Returns a handler that responds immediately with the schema's default response.
     static Toy<ApiMessage, ApiMessage> prompt(ApiKeys key) {
         return new Toy<>(
                 key, (_, _) -> CompletableFuture.completedFuture(key.messageType.newResponse()));
@@ -27,7 +28,7 @@ record Toy<Q extends ApiMessage, S extends ApiMessage>(
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The key's own answer.
+    @SuppressWarnings("unchecked") // The API key determines the response type.
     public S errorResponse(Q request, Errors error, String message) {
         S answer = (S) key.messageType.newResponse();
         switch (answer) {
@@ -35,7 +36,7 @@ record Toy<Q extends ApiMessage, S extends ApiMessage>(
             case FetchResponseData fetch -> fetch.setErrorCode(error.code());
             case ProduceResponseData produce -> produce.setThrottleTimeMs(error.code());
             default -> {
-                // Nothing is asked about the others.
+                // No test checks the errors of other responses.
             }
         }
         return answer;

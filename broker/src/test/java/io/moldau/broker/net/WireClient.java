@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import javax.net.SocketFactory;
 
-/// A client that knows frames and nothing else.
+/// A blocking client that sends and receives raw frames.
 final class WireClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 10_000;
 
@@ -49,7 +49,7 @@ final class WireClient implements AutoCloseable {
         }
     }
 
-    /// Leaves without a word.
+    /// Closes the connection with a TCP reset.
     void reset() {
         try {
             socket.setSoLinger(true, 0);
@@ -59,7 +59,7 @@ final class WireClient implements AutoCloseable {
         }
     }
 
-    /// Goes on reading.
+    /// Half-closes the connection; the client can still read.
     WireClient endSending() {
         try {
             socket.shutdownOutput();
@@ -69,7 +69,8 @@ final class WireClient implements AutoCloseable {
         }
     }
 
-    /// The next frame without its length; empty once the broker has closed the connection.
+    /// Returns the next frame without its length prefix; empty once the broker has closed the
+    /// connection.
     Optional<ByteBuffer> receive() {
         try {
             var in = new DataInputStream(socket.getInputStream());
@@ -91,7 +92,7 @@ final class WireClient implements AutoCloseable {
         return receive().isEmpty();
     }
 
-    /// True if the broker says nothing for `ms`.
+    /// Returns true if the broker sends nothing for `ms`.
     boolean hearsNothingFor(int ms) {
         try {
             socket.setSoTimeout(ms);
