@@ -1,4 +1,4 @@
-"""The program for confluent-kafka, librdkafka's Python face. Its commands: package io.moldau.chaos.clients."""
+"""The driver for confluent-kafka, the Python binding of librdkafka. Commands: see package io.moldau.chaos.clients."""
 
 import sys
 import threading
@@ -11,7 +11,7 @@ lock = threading.Lock()
 common = dict(setting.split("=", 1) for setting in sys.argv[2:])
 
 
-def tell(event, *fields):
+def emit(event, *fields):
     with lock:
         print(event, int(time.time() * 1000), *fields, sep="\t", flush=True)
 
@@ -25,7 +25,7 @@ class Member:
             "enable.auto.commit": False,
             **common,
         }
-        if common.get("group.protocol") != "consumer":  # There the group has them.
+        if common.get("group.protocol") != "consumer":  # With KIP-848, these are group settings.
             settings.update({"heartbeat.interval.ms": 300, "session.timeout.ms": 30000})
         self.consumer = Consumer(settings)
         self.owned = set()
@@ -40,7 +40,7 @@ class Member:
             while not self.leaving:
                 self.consume()
         except Exception as e:
-            tell("failed", repr(e))
+            emit("failed", repr(e))
         finally:
             self.consumer.close()
 
@@ -49,24 +49,24 @@ class Member:
         for r in self.consumer.consume(500, timeout=0.2):
             if r.error():
                 raise KafkaException(r.error())
-            tell("record", r.topic(), r.partition(), r.offset(), r.key().decode(), r.value().decode().split("|")[0])
+            emit("record", r.topic(), r.partition(), r.offset(), r.key().decode(), r.value().decode().split("|")[0])
             positions[(r.topic(), r.partition())] = r.offset() + 1
         if positions:
             committed = self.consumer.commit(
                 offsets=[TopicPartition(t, p, o) for (t, p), o in positions.items()], asynchronous=False)
             for tp in committed:
-                tell("committed", tp.topic, tp.partition, tp.offset)
+                emit("committed", tp.topic, tp.partition, tp.offset)
 
     def on_assign(self, consumer, partitions):
-        self.owned.update(named(partitions).split(","))  # With the new protocol it is told what came.
-        tell("assigned", ",".join(sorted(self.owned - {""})))
+        self.owned.update(format_partitions(partitions).split(","))  # KIP-848 passes only the added ones.
+        emit("assigned", ",".join(sorted(self.owned - {""})))
 
     def on_revoke(self, consumer, partitions):
-        self.owned.difference_update(named(partitions).split(","))
-        tell("revoked", named(partitions))
+        self.owned.difference_update(format_partitions(partitions).split(","))
+        emit("revoked", format_partitions(partitions))
 
 
-def named(partitions):
+def format_partitions(partitions):
     return ",".join(sorted("%s-%d" % (p.topic, p.partition) for p in partitions))
 
 
@@ -82,13 +82,13 @@ def produce(bootstrap, topic, codec, start, count):
     for i in range(start, start + count):
         producer.produce(topic, key="k%d" % (i % 100), value="%d%s" % (i, FILLER),
                          on_delivery=lambda error, _: failures.append(error) if error else None)
-    left = producer.flush(60)
-    if left or failures:
-        return tell("failed", "%d not sent, %s" % (left, failures[:1]))
-    tell("produced", count)
+    unsent = producer.flush(60)
+    if unsent or failures:
+        return emit("failed", "%d not sent, %s" % (unsent, failures[:1]))
+    emit("produced", count)
 
 
-def transactor(bootstrap, topic):
+def transactional_producer(bootstrap, topic):
     producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": topic})
     producer.init_transactions(30)
     return producer
@@ -96,7 +96,7 @@ def transactor(bootstrap, topic):
 
 def transact(bootstrap, topic, group):
     consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": group})
-    producer = transactor(bootstrap, topic)
+    producer = transactional_producer(bootstrap, topic)
 
     def send(start, offset):
         producer.begin_transaction()
@@ -111,12 +111,12 @@ def transact(bootstrap, topic, group):
     send(10, 9)
     producer.abort_transaction(30)
     send(20, 7)
-    transactor(bootstrap, topic)
+    transactional_producer(bootstrap, topic)
     try:
         producer.commit_transaction(30)
-        tell("failed", "a fenced producer has committed")
+        emit("failed", "a fenced producer committed its transaction")
     except KafkaException:
-        tell("produced", 10)
+        emit("produced", 10)
 
 
 def main():
@@ -134,9 +134,9 @@ def main():
             elif words[0] == "leave":
                 member.leaving = True
                 member.thread.join()
-                tell("left")
+                emit("left")
         except Exception as e:
-            tell("failed", repr(e))
+            emit("failed", repr(e))
 
 
 main()

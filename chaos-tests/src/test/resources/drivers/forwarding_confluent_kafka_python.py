@@ -1,4 +1,4 @@
-"""Passes records on in transactions of librdkafka: BOOTSTRAP INPUT OUTPUT."""
+"""Forwards records in librdkafka transactions. Arguments: BOOTSTRAP INPUT OUTPUT."""
 import sys
 
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaException, Producer
@@ -7,7 +7,7 @@ TIMEOUT_S = 30
 RECORDS_MAX = 500
 
 
-def retried(call, *arguments):
+def with_retries(call, *arguments):
     while True:
         try:
             return call(*arguments, TIMEOUT_S)
@@ -21,8 +21,8 @@ def forward(records, consumer, producer, target):
     for record in records:
         producer.produce(target, key=record.key(), value=record.value())
     positions = consumer.position(consumer.assignment())
-    retried(producer.send_offsets_to_transaction, positions, consumer.consumer_group_metadata())
-    retried(producer.commit_transaction)
+    with_retries(producer.send_offsets_to_transaction, positions, consumer.consumer_group_metadata())
+    with_retries(producer.commit_transaction)
 
 
 def rewind(consumer):
@@ -36,7 +36,7 @@ def rewind(consumer):
 def main(bootstrap, source, target):
     common = {"bootstrap.servers": bootstrap, "reconnect.backoff.max.ms": 1000}
     producer = Producer({**common, "transactional.id": "forwarding-" + source})
-    retried(producer.init_transactions)
+    with_retries(producer.init_transactions)
     consumer = Consumer({
         **common, "group.id": "forwarding-" + source, "enable.auto.commit": False,
         "auto.offset.reset": "earliest", "isolation.level": "read_committed"})
@@ -47,8 +47,8 @@ def main(bootstrap, source, target):
             if records:
                 forward(records, consumer, producer, target)
         except KafkaException as failure:
-            print("giving up a transaction after", failure, flush=True)
-            retried(producer.abort_transaction)
+            print("aborting the transaction after", failure, flush=True)
+            with_retries(producer.abort_transaction)
             rewind(consumer)
 
 

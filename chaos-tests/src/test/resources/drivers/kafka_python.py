@@ -1,4 +1,4 @@
-"""The program for kafka-python. Its commands: package io.moldau.chaos.clients."""
+"""The driver for kafka-python. Commands: see package io.moldau.chaos.clients."""
 
 import sys
 import threading
@@ -12,7 +12,7 @@ lock = threading.Lock()
 common = dict(setting.split("=", 1) for setting in sys.argv[2:])
 
 
-def tell(event, *fields):
+def emit(event, *fields):
     with lock:
         print(event, int(time.time() * 1000), *fields, sep="\t", flush=True)
 
@@ -39,7 +39,7 @@ class Member(ConsumerRebalanceListener):
             while not self.leaving:
                 self.consume()
         except Exception as e:
-            tell("failed", repr(e))
+            emit("failed", repr(e))
         finally:
             self.consumer.close(autocommit=False)
 
@@ -47,21 +47,21 @@ class Member(ConsumerRebalanceListener):
         positions = {}
         for tp, records in self.consumer.poll(timeout_ms=200).items():
             for r in records:
-                tell("record", r.topic, r.partition, r.offset, r.key.decode(), r.value.decode().split("|")[0])
+                emit("record", r.topic, r.partition, r.offset, r.key.decode(), r.value.decode().split("|")[0])
                 positions[tp] = OffsetAndMetadata(r.offset + 1, "")
         if positions:
             self.consumer.commit(positions)
             for tp, position in positions.items():
-                tell("committed", tp.topic, tp.partition, position.offset)
+                emit("committed", tp.topic, tp.partition, position.offset)
 
     def on_partitions_assigned(self, assigned):
-        tell("assigned", named(assigned))
+        emit("assigned", format_partitions(assigned))
 
     def on_partitions_revoked(self, revoked):
-        tell("revoked", named(revoked))
+        emit("revoked", format_partitions(revoked))
 
 
-def named(partitions):
+def format_partitions(partitions):
     return ",".join(sorted("%s-%d" % (p.topic, p.partition) for p in partitions))
 
 
@@ -76,14 +76,14 @@ def produce(bootstrap, topic, codec, start, count):
             **common,
         )
     except (AssertionError, ValueError) as e:
-        return tell("cannot", str(e))
+        return emit("cannot", str(e))
     sends = [producer.send(topic, key=b"k%d" % (i % 100), value=("%d%s" % (i, FILLER)).encode())
              for i in range(start, start + count)]
     producer.flush()
     for send in sends:
         send.get()
     producer.close()
-    tell("produced", count)
+    emit("produced", count)
 
 
 def main():
@@ -95,15 +95,15 @@ def main():
             if words[0] == "produce":
                 produce(bootstrap, words[1], words[2], int(words[3]), int(words[4]))
             elif words[0] == "transact":
-                tell("cannot", "kafka-python has no transactions")
+                emit("cannot", "kafka-python does not support transactions")
             elif words[0] == "join":
                 member = Member(bootstrap, words[1], words[2].split(","))
             elif words[0] == "leave":
                 member.leaving = True
                 member.thread.join()
-                tell("left")
+                emit("left")
         except Exception as e:
-            tell("failed", repr(e))
+            emit("failed", repr(e))
 
 
 main()

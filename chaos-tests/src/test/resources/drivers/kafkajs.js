@@ -1,4 +1,4 @@
-// The program for kafkajs. Its commands: package io.moldau.chaos.clients.
+// The driver for kafkajs. Commands: see package io.moldau.chaos.clients.
 'use strict'
 
 const readline = require('readline')
@@ -13,26 +13,26 @@ const TYPES = {
   zstd: CompressionTypes.ZSTD,
 }
 
-// kafkajs itself brings gzip alone; the others are plugged in, as its manual says.
-plugIn(CompressionTypes.Snappy, () => require('kafkajs-snappy'))
-plugIn(CompressionTypes.LZ4, () => {
+// kafkajs includes only gzip; the other codecs are registered as its documentation describes.
+registerCodec(CompressionTypes.Snappy, () => require('kafkajs-snappy'))
+registerCodec(CompressionTypes.LZ4, () => {
   const lz4 = require('lz4-napi')
   return () => ({ compress: e => lz4.compressFrame(e.buffer), decompress: b => lz4.decompressFrame(b) })
 })
-plugIn(CompressionTypes.ZSTD, () => {
+registerCodec(CompressionTypes.ZSTD, () => {
   const zstd = require('@mongodb-js/zstd')
   return () => ({ compress: e => zstd.compress(e.buffer), decompress: b => zstd.decompress(b) })
 })
 
-function plugIn(type, codec) {
+function registerCodec(type, codec) {
   try {
     CompressionCodecs[type] = codec()
   } catch (e) {
-    process.stderr.write(`no codec: ${e.message}\n`)
+    process.stderr.write(`cannot load codec: ${e.message}\n`)
   }
 }
 
-function tell(event, ...fields) {
+function emit(event, ...fields) {
   process.stdout.write([event, Date.now(), ...fields].join('\t') + '\n')
 }
 
@@ -51,22 +51,22 @@ async function produce(topic, codec, from, count) {
       }
       await producer.send({ topic, messages, compression: TYPES[codec], acks: -1 })
     }
-    tell('produced', count)
+    emit('produced', count)
   } catch (e) {
-    tell(/not implemented/i.test(e.message) ? 'cannot' : 'failed', e.message)
+    emit(/not implemented/i.test(e.message) ? 'cannot' : 'failed', e.message)
   } finally {
     await producer.disconnect()
   }
 }
 
-async function transactor(topic) {
+async function transactionalProducer(topic) {
   const producer = kafka.producer({ transactionalId: topic, idempotent: true, maxInFlightRequests: 1 })
   await producer.connect()
   return producer
 }
 
 async function transact(topic, group) {
-  const producer = await transactor(topic)
+  const producer = await transactionalProducer(topic)
   const send = async (from, offset) => {
     const transaction = await producer.transaction()
     const messages = []
@@ -79,13 +79,13 @@ async function transact(topic, group) {
   await (await send(0, 5)).commit()
   await (await send(10, 9)).abort()
   const last = await send(20, 7)
-  const successor = await transactor(topic)
+  const successor = await transactionalProducer(topic)
   await (await successor.transaction()).abort()
   try {
     await last.commit()
-    tell('failed', 'a fenced producer has committed')
+    emit('failed', 'a fenced producer committed its transaction')
   } catch (e) {
-    tell('produced', 10)
+    emit('produced', 10)
   } finally {
     await successor.disconnect()
     await producer.disconnect()
@@ -97,10 +97,10 @@ async function join(groupId, topics) {
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
     const names = Object.entries(payload.memberAssignment).flatMap(([t, ps]) => ps.map(p => `${t}-${p}`))
     assigned = names.sort().join(',')
-    tell('assigned', assigned)
+    emit('assigned', assigned)
   })
-  consumer.on(consumer.events.REBALANCING, () => tell('revoked', assigned))
-  consumer.on(consumer.events.CRASH, ({ payload }) => tell('failed', payload.error.message))
+  consumer.on(consumer.events.REBALANCING, () => emit('revoked', assigned))
+  consumer.on(consumer.events.CRASH, ({ payload }) => emit('failed', payload.error.message))
   await consumer.connect()
   await consumer.subscribe({ topics, fromBeginning: true })
   await consumer.run({
@@ -108,32 +108,32 @@ async function join(groupId, topics) {
     eachBatch: async ({ batch, resolveOffset, heartbeat, isRunning, isStale }) => {
       if (!isRunning() || isStale()) return
       for (const m of batch.messages) {
-        tell('record', batch.topic, batch.partition, m.offset, m.key, m.value.toString().split('|')[0])
+        emit('record', batch.topic, batch.partition, m.offset, m.key, m.value.toString().split('|')[0])
         resolveOffset(m.offset)
       }
       const offset = (BigInt(batch.lastOffset()) + 1n).toString()
       await consumer.commitOffsets([{ topic: batch.topic, partition: batch.partition, offset }])
-      tell('committed', batch.topic, batch.partition, offset)
+      emit('committed', batch.topic, batch.partition, offset)
       await heartbeat()
     },
   })
 }
 
-async function obey(words) {
+async function execute(words) {
   try {
     if (words[0] === 'produce') await produce(words[1], words[2], Number(words[3]), Number(words[4]))
     else if (words[0] === 'transact') await transact(words[1], words[2])
     else if (words[0] === 'join') await join(words[1], words[2].split(','))
     else if (words[0] === 'leave') {
       await consumer.disconnect()
-      tell('left')
+      emit('left')
     }
   } catch (e) {
-    tell('failed', e.message)
+    emit('failed', e.message)
   }
 }
 
 ;(async () => {
-  for await (const line of readline.createInterface({ input: process.stdin })) await obey(line.split(' '))
+  for await (const line of readline.createInterface({ input: process.stdin })) await execute(line.split(' '))
   process.exit(0)
 })()

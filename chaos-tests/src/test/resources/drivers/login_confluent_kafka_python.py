@@ -17,7 +17,7 @@ for line in sys.stdin:
         "sasl.mechanism": mechanism,
         "sasl.username": user,
         "sasl.password": password,
-        "sasl.kerberos.kinit.cmd": "true",  # The keytab is in the environment.
+        "sasl.kerberos.kinit.cmd": "true",  # KRB5_CLIENT_KTNAME supplies the keytab.
     })
     producer.produce("logins", b"confluent-kafka", callback=delivered)
     producer.flush(10)

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// Reads a compacted partition and sees to it that each key's values only grow, and offsets too.
+/// Reads a compacted partition and checks that offsets, and the values of each key, only increase.
 public final class CompactedReader implements AutoCloseable {
     private final TopicPartition partition;
     private final KafkaConsumer<String, byte[]> consumer;
@@ -36,7 +36,7 @@ public final class CompactedReader implements AutoCloseable {
         consumer.seekToBeginning(List.of(partition));
     }
 
-    /// Reads what there is within 100 ms.
+    /// Polls once, for at most 100 ms.
     public void poll() {
         consumer.poll(Duration.ofMillis(100)).forEach(this::take);
     }
@@ -57,7 +57,7 @@ public final class CompactedReader implements AutoCloseable {
         count++;
     }
 
-    /// Reads to what is the end by then.
+    /// Reads up to the current end offset.
     public CompactedReader readAll() {
         long end = consumer.endOffsets(List.of(partition)).get(partition);
         while (consumer.position(partition) < end) {
@@ -66,7 +66,7 @@ public final class CompactedReader implements AutoCloseable {
         return this;
     }
 
-    /// Each key's last value.
+    /// Returns the latest value of each key.
     public Map<String, Long> last() {
         return last.entrySet().stream().collect(toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
@@ -75,7 +75,7 @@ public final class CompactedReader implements AutoCloseable {
         return count;
     }
 
-    /// What was read in the wrong order; empty when all is well.
+    /// Describes the records that were read out of order; empty if there were none.
     public String disorder() {
         return disorder.toString();
     }

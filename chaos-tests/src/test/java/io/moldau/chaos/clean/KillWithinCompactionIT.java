@@ -19,9 +19,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 
-/// `kill -9` while a log is being compacted, produced to, and read.
+/// Kills the broker with `kill -9` while a log is being compacted, produced to and consumed.
 ///
-/// System properties: `moldau.clean.kills` (2), `moldau.clean.seed` (by chance, printed).
+/// System properties: `moldau.clean.kills` (default 2), `moldau.clean.seed` (default random;
+/// printed).
 class KillWithinCompactionIT {
     private static final int KILLS = Integer.getInteger("moldau.clean.kills", 2);
     private static final long SEED =
@@ -33,7 +34,7 @@ class KillWithinCompactionIT {
 
     @Test
     void theLastValueOfEveryKeyIsThere() {
-        System.out.printf("kill -9 in compaction: %s, -Dmoldau.clean.seed=%s%n", KILLS, SEED);
+        System.out.printf("kills during compaction: %s, -Dmoldau.clean.seed=%s%n", KILLS, SEED);
         var random = new Random(SEED);
         int within = 0;
         try (var broker =
@@ -65,7 +66,7 @@ class KillWithinCompactionIT {
                 check(broker, values, tail.readAll());
             }
         }
-        System.out.printf("killed %s times, %s of them within a compaction%n", KILLS, within);
+        System.out.printf("killed the broker %s times, %s of them during a compaction%n", KILLS, within);
     }
 
     private static void check(BrokerProcess broker, LastValues values, CompactedReader tail) {
@@ -76,7 +77,7 @@ class KillWithinCompactionIT {
             assertThat(reader.disorder()).isEmpty();
             values.requireLast(last);
             System.out.printf(
-                    "%s records acknowledged, %s are left, of %s keys%n",
+                    "%s records acknowledged, %s remaining, %s keys%n",
                     values.acknowledgedCount(), reader.count(), KEYS);
             assertThat(reader.count()).isLessThan(values.acknowledgedCount());
         }
@@ -108,7 +109,7 @@ class KillWithinCompactionIT {
         }
     }
 
-    /// The moment of the kill is to be any.
+    /// Delays the kill so that it happens at a random point of the compaction.
     private static void pause(int milliseconds) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(milliseconds);
         await().pollInterval(Duration.ofMillis(1)).until(() -> System.nanoTime() >= end);

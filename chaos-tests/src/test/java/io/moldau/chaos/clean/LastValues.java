@@ -14,7 +14,8 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// A producer that counts up for each of its keys and remembers how far that was acknowledged.
+/// A producer that writes an increasing counter for each key and tracks the highest acknowledged
+/// value.
 public final class LastValues implements AutoCloseable {
     private static final int VALUE_BYTES = 200;
     private static final int RECORDS_PER_ROUND = 500;
@@ -84,9 +85,9 @@ public final class LastValues implements AutoCloseable {
         return total;
     }
 
-    /// Of every key, what was acknowledged last or was sent after that is there.
+    /// Asserts that each key has its last acknowledged value or one that was sent later.
     ///
-    /// @param last what was read, by key
+    /// @param last the latest value that was read for each key
     public void requireLast(Map<String, Long> last) {
         for (int key = 0; key < keys; key++) {
             assertThat(last.getOrDefault("key-" + key, 0L))
@@ -99,7 +100,7 @@ public final class LastValues implements AutoCloseable {
         return failures;
     }
 
-    /// Returns when what was sent is acknowledged, or was not in time.
+    /// Stops producing and waits until every send has been acknowledged or has timed out.
     public void stop() {
         stopped = true;
         Threads.join(thread);

@@ -1,2 +1,2 @@
-/// Compaction in a real process: killed within it, and bounded in memory.
+/// Log compaction in a real broker process that is killed while it compacts.
 package io.moldau.chaos.clean;

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Strimzi's OAuth library as published, and a principal builder that is compiled against
-/// `kafka-clients` alone, in the executable.
+/// Loads two plugins into the executable: Strimzi's unmodified OAuth library, and a principal
+/// builder that is compiled against `kafka-clients` only.
 class AuthenticationPluginsIT {
     private static final String STRIMZI = "io.strimzi.kafka.oauth.server.";
     private static final String OAUTH_MODULE =

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A client library in one release, and how its program is started.
+/// One version of a client library, and the way to start its driver program.
 sealed interface Client {
     String name();
 
-    /// Its name and release, for people.
+    /// Returns the name and version for display.
     default String label() {
         return name();
     }
@@ -27,13 +27,13 @@ sealed interface Client {
         return name().contains(System.getProperty("moldau.only", ""));
     }
 
-    /// Why it cannot be run on this machine, if it cannot.
+    /// Returns the reason if the client cannot run on this machine.
     Optional<String> missing();
 
-    /// @param member names the process in reports and log files
+    /// @param member the name of the process in reports and log files
     ClientProcess start(String member, String bootstrap);
 
-    /// Of all in the matrix, the ones that people have.
+    /// Returns the widely used clients that make up the compatibility matrix.
     static List<Client> all() {
         return List.of(
                 new Java("4.4.0", List.of()),
@@ -51,7 +51,7 @@ sealed interface Client {
         return kafkaPython(List.of());
     }
 
-    /// @param settings `key=value` for its consumers and producers
+    /// @param settings `key=value` pairs for the consumers and producers
     static Client kafkaPython(List<String> settings) {
         return new Python(
                 "kafka-python",
@@ -66,7 +66,7 @@ sealed interface Client {
         return confluentPython(List.of(), Map.of());
     }
 
-    /// @param settings `key=value` for its consumers
+    /// @param settings `key=value` pairs for the consumers
     static Client confluentPython(List<String> settings, Map<String, String> environment) {
         return new Python(
                 "confluent-kafka-python",
@@ -77,7 +77,7 @@ sealed interface Client {
                 environment);
     }
 
-    /// @param settings `key=value` for its consumers
+    /// @param settings `key=value` pairs for the consumers
     record Java(String version, List<String> settings) implements Client {
         @Override
         public String name() {
@@ -88,7 +88,7 @@ sealed interface Client {
 
         @Override
         public Optional<String> missing() {
-            return Optional.empty(); // The build fetches it.
+            return Optional.empty(); // The build downloads it.
         }
 
         @Override
@@ -112,7 +112,7 @@ sealed interface Client {
         }
     }
 
-    /// @param settings `key=value` for its consumers and producers
+    /// @param settings `key=value` pairs for the consumers and producers
     record Spring(List<String> settings) implements Client {
         @Override
         public String name() {
@@ -176,9 +176,11 @@ sealed interface Client {
         }
     }
 
-    /// The distribution's Python and its packages, not whatever a version manager puts before them.
+    /// A client that runs on the distribution's Python and its packages, even if a version manager
+    /// puts another Python first on the path.
     ///
-    /// @param settings `key=value` for its consumers, of kafka-python for its producers too
+    /// @param settings `key=value` pairs for the consumers; kafka-python also applies them to
+    ///     producers
     record Python(
             String name,
             String module,
@@ -217,7 +219,7 @@ sealed interface Client {
     }
 
     record KafkaJs() implements Client {
-        /// The client and the codecs that its manual tells people to add.
+        /// The client and the codec packages that its documentation recommends.
         private static final List<String> PACKAGES =
                 List.of(
                         "kafkajs@2.2.4",
@@ -275,7 +277,7 @@ sealed interface Client {
         return Acceptance.work().resolve("clients").resolve(member.replace(' ', '-') + ".err");
     }
 
-    /// One of the scripts among the resources, as a file.
+    /// Copies a driver script from the test resources to a file.
     static Path extracted(String script) {
         try (InputStream in = Client.class.getResourceAsStream("/drivers/" + script)) {
             var file = Acceptance.work().resolve("drivers").resolve(script);
@@ -292,7 +294,7 @@ sealed interface Client {
         }
     }
 
-    /// What a command prints, nothing when there is no such command.
+    /// Returns the output of a command, or an empty string if the command does not exist.
     private static String output(String... command) {
         try {
             var process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -312,7 +314,7 @@ sealed interface Client {
                             .start();
             return !process.waitFor(120, TimeUnit.SECONDS) || process.exitValue() != 0;
         } catch (IOException e) {
-            return true; // There is no such program.
+            return true; // The program is not installed.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Every client people have, with every compression, in groups that grow and shrink, across a
-/// restart of the broker.
+/// Tests every client library with every compression codec, in groups that grow and shrink, and
+/// across a broker restart.
 ///
-/// One broker serves all; the steps build on each other: first the topics are filled, then groups
-/// read them, then the broker is restarted and the groups go on.
+/// All tests share one broker and depend on each other: first the clients fill the topics, then
+/// groups consume them, then the broker restarts and the groups resume.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClientMatrixIT {
@@ -40,8 +40,8 @@ class ClientMatrixIT {
     private final Matrix matrix = new Matrix();
     private final Map<String, List<String>> topicsOf = new HashMap<>();
 
-    /// Who has had the first step. A later one that runs alone, as at a second try, makes up for
-    /// it.
+    /// The clients that have run the produce step. A later step that runs alone, as in a rerun,
+    /// runs that step first.
     private final Set<String> writers = new HashSet<>();
 
     private final Map<String, Long> written = new HashMap<>();
@@ -68,7 +68,7 @@ class ClientMatrixIT {
         return Client.all().stream().filter(Client::isWanted).toList();
     }
 
-    /// Java clients with the assignor that moves partitions without stopping the group.
+    /// Returns all clients, plus Java clients that use the cooperative sticky assignor.
     static List<Client> clientsInGroups() {
         var sticky =
                 "partition.assignment.strategy=org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
@@ -94,7 +94,7 @@ class ClientMatrixIT {
             }
         }
         assertThat(failures).isEmpty();
-        assertThat(topicsOf.get(client.name())).as("at least what needs no codec").isNotEmpty();
+        assertThat(topicsOf.get(client.name())).as("topics written, at least the uncompressed one").isNotEmpty();
     }
 
     private void carry(Client client, String codec) throws Exception {
@@ -115,7 +115,7 @@ class ClientMatrixIT {
                 matrix.note(client.label(), codec, reason);
             }
             case Outcome.Failed(var reason) -> {
-                producers.remove(client.name()).close(); // It may still be busy with this.
+                producers.remove(client.name()).close(); // It may still be producing.
                 throw new AssertionError(reason);
             }
         }
@@ -164,7 +164,7 @@ class ClientMatrixIT {
             restarted = false;
         }
         var before = committedBefore.get(group(client));
-        Assumptions.assumeTrue(before != null, "its group got nowhere before");
+        Assumptions.assumeTrue(before != null, "the group test of this client did not complete");
         matrix.put(client.label(), "after restart", "FAILED");
         restartOnce();
         var topics = topicsFor(client);
@@ -179,7 +179,7 @@ class ClientMatrixIT {
             group.assertNothingWrong();
             assertThat(unread).isGreaterThanOrEqualTo(MORE);
             assertThat(group.receivedCount())
-                    .as("the new records and no old one")
+                    .as("records received: only the new ones")
                     .isEqualTo(unread);
             assertThat(group.committed()).containsAllEntriesOf(withRecords(group.endOffsets()));
         }
@@ -210,7 +210,8 @@ class ClientMatrixIT {
         return some;
     }
 
-    /// Its own topics; a client that only appears in groups reads what its twin wrote.
+    /// Returns the client's topics. A variant that runs only in the group test reads the topics of
+    /// the same version with default settings.
     private List<String> topicsFor(Client client) throws Exception {
         var twin =
                 client instanceof Client.Java java
@@ -220,14 +221,14 @@ class ClientMatrixIT {
             carriesEveryCompression(twin);
         }
         var topics = topicsOf.get(twin.name());
-        Assumptions.assumeTrue(topics != null, "it could not write anything before");
+        Assumptions.assumeTrue(topics != null, "the produce test of this client wrote no topic");
         return topics;
     }
 
     private void assumePresent(Client client) {
         client.missing()
                 .ifPresent(reason -> {
-                    matrix.put(client.label(), "none", "not here");
+                    matrix.put(client.label(), "none", "unavailable");
                     matrix.note(client.label(), "not run", reason);
                     Assumptions.abort(reason);
                 });

@@ -2,30 +2,31 @@ package io.moldau.chaos.clients;
 
 import java.util.List;
 
-/// One running client program. Commands are carried out one after the other; what a member sees
-/// goes into its history.
+/// A running driver program. It executes commands sequentially; its consumer's events are recorded
+/// in [#history()].
 interface ClientProcess extends AutoCloseable {
     sealed interface Outcome {
         record Done() implements Outcome {}
 
-        /// The library cannot do this, whatever the broker: nothing was sent.
+        /// The library does not support the operation with any broker. Nothing was sent.
         record Cannot(String reason) implements Outcome {}
 
         record Failed(String reason) implements Outcome {}
     }
 
-    /// Sends records FROM … FROM+COUNT-1 and waits for the outcome.
+    /// Sends `count` records, numbered from `from`, and waits for the outcome.
     Outcome produce(String topic, String codec, long from, int count);
 
-    /// Commits some records and offsets, aborts others, and is fenced by its successor.
+    /// Commits one transaction with records and offsets, aborts a second, and is fenced by another
+    /// producer during a third.
     Outcome transact(String topic, String group);
 
     void join(String group, List<String> topics);
 
-    /// Closes the consumer and waits until it has left.
+    /// Closes the consumer and waits until it has left the group.
     void leave();
 
-    /// Ends the process at once, so that the group hears nothing of it.
+    /// Kills the process, so that the consumer does not leave the group.
     void kill();
 
     MemberHistory history();

@@ -15,15 +15,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Kafka Connect as one worker, whose sources write exactly once.
+/// A single Kafka Connect worker with exactly-once support for source connectors.
 final class ConnectWorker {
     private static final int CREATED = 201;
 
     private final String address = "http://127.0.0.1:" + Acceptance.freePort();
 
-    /// What starts it.
+    /// Returns the command line that starts the worker.
     ///
-    /// @param folder gets its settings
+    /// @param folder the directory to which the worker's configuration is written
     List<String> commandLine(String bootstrap, Path folder) throws IOException {
         var settings =
                 """
@@ -50,9 +50,11 @@ final class ConnectWorker {
         return line;
     }
 
-    /// Has it send the lines of a file, those that are yet to come too. Waits until it listens.
+    /// Creates a connector that sends the existing and future lines of a file. Retries until the
+    /// worker accepts the request.
     ///
-    /// No batch is ever full: after one that is, the source keeps lines back until the file grows.
+    /// The batch size is never reached, because after a full batch the source holds back the
+    /// remaining lines until the file grows.
     void follow(Path file, String topic) {
         var connector =
                 """
@@ -66,7 +68,7 @@ final class ConnectWorker {
                         .PUT(BodyPublishers.ofString(connector))
                         .build();
         try (var http = HttpClient.newHttpClient()) {
-            await("the worker takes a connector")
+            await("the worker accepts the connector")
                     .atMost(Duration.ofMinutes(2))
                     .ignoreExceptions()
                     .until(() ->

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Clients with `group.protocol=consumer`: of 3.9 still a preview, from 4.0 on the real thing.
+/// Tests clients with `group.protocol=consumer` (KIP-848), which is a preview in 3.9 and generally
+/// available from 4.0.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsumerProtocolIT {
     private static final Duration SETTLES = Duration.ofSeconds(60);
@@ -121,7 +122,7 @@ class ConsumerProtocolIT {
         }
     }
 
-    /// The other family of clients: C, and with it Python, Go, C# and more.
+    /// Covers librdkafka, on which the Python, Go and C# clients are built.
     @Test
     void librdkafkaSharesAGroupWithJava() throws Exception {
         // given
@@ -147,7 +148,7 @@ class ConsumerProtocolIT {
             // then
             awaitShares(4, java);
             assertThat(type(group)).isEqualTo(GroupType.CONSUMER);
-            assertThat(received(java, c)).isEqualTo(RECORDS); // Its commits held.
+            assertThat(received(java, c)).isEqualTo(RECORDS); // Its commits were kept.
             assertThat(c.history().receivedCount()).isPositive();
             assertThat(
                             GroupChecker.check(

@@ -13,11 +13,13 @@ import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.Stores;
 
-/// A Kafka Streams program that counts the records of each key, exactly once, and tells each count.
+/// A Kafka Streams application that counts the records of each key with exactly-once semantics and
+/// emits every count.
 final class CountingStream {
     private CountingStream() {}
 
-    /// @param arguments the bootstrap address, the topic to read, the one to write, a folder
+    /// @param arguments the bootstrap address, the input topic, the output topic and the state
+    ///     directory
     public static void main(String[] arguments) {
         var settings = new Properties();
         settings.putAll(
@@ -30,7 +32,7 @@ final class CountingStream {
                         "num.stream.threads", "2",
                         "replication.factor", "3",
                         "statestore.cache.max.bytes", "0"));
-        settings.put("cache.max.bytes.buffering", "0"); // Its name before 3.4.
+        settings.put("cache.max.bytes.buffering", "0"); // The setting's name before 3.4.
         settings.put("consumer.auto.offset.reset", "earliest");
         settings.put("consumer.session.timeout.ms", "10000");
 

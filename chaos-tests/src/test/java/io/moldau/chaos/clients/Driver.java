@@ -6,8 +6,8 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// The command loop of a Java program under test. It knows the JDK alone, since it runs on the
-/// class path of every release.
+/// The command loop of a Java driver program. It depends only on the JDK, because it runs on the
+/// class path of every client version.
 abstract class Driver {
     static final int KEYS = 100;
     static final int POLL_MS = 200;
@@ -20,14 +20,14 @@ abstract class Driver {
         this.bootstrap = bootstrap;
     }
 
-    /// Sends and returns when all are acknowledged.
+    /// Sends the records and returns when all are acknowledged.
     abstract void produce(String topic, String codec, long from, int count) throws Exception;
 
-    /// Commits, aborts, and is fenced; see the package.
+    /// Runs the `transact` command, as described in the package documentation.
     ///
-    /// @return why the library cannot, null if it can
+    /// @return the reason if the library does not support it, otherwise null
     String transact(String topic, String group) throws Exception {
-        return "not tried with this library";
+        return "not implemented for this library";
     }
 
     abstract void join(String group, List<String> topics);
@@ -60,15 +60,15 @@ abstract class Driver {
         var commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (var line = commands.readLine(); line != null; line = commands.readLine()) {
             try {
-                obey(line.split(" ", -1));
+                execute(line.split(" ", -1));
             } catch (Exception e) {
                 tell("failed", String.valueOf(e).replace('\n', ' '));
             }
         }
-        System.exit(0); // A client's threads must not keep the process.
+        System.exit(0); // Client threads must not keep the process alive.
     }
 
-    private void obey(String[] words) throws Exception {
+    private void execute(String[] words) throws Exception {
         switch (words[0]) {
             case "produce" -> {
                 int count = Integer.parseInt(words[4]);

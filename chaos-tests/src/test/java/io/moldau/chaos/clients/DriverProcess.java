@@ -13,7 +13,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// One of our driver programs, in whatever language it is written.
+/// Runs a driver program, written in any language, and exchanges commands and events with it.
 final class DriverProcess implements ClientProcess {
     private static final int ANSWER_TIMEOUT_S = 120;
     private static final int END_TIMEOUT_S = 10;
@@ -52,13 +52,13 @@ final class DriverProcess implements ClientProcess {
                     }
                     case "assigned", "revoked", "record", "committed", "log" ->
                             history.take(fields);
-                    default -> System.err.println(line); // A JVM's warnings, for one.
+                    default -> System.err.println(line); // For example, JVM warnings.
                 }
             }
         } catch (IOException e) {
-            answers.add(new String[] {"failed", "0", "output ended: " + e.getMessage()});
+            answers.add(new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
         }
-        answers.offer(new String[] {"failed", "0", "the program ended, see " + errors});
+        answers.offer(new String[] {"failed", "0", "the driver exited, see " + errors});
     }
 
     private void command(String line) {
@@ -67,7 +67,7 @@ final class DriverProcess implements ClientProcess {
             commands.write((line + "\n").getBytes(StandardCharsets.UTF_8));
             commands.flush();
         } catch (IOException e) {
-            throw new UncheckedIOException("the program ended, see " + errors, e);
+            throw new UncheckedIOException("the driver exited, see " + errors, e);
         }
     }
 
@@ -75,7 +75,7 @@ final class DriverProcess implements ClientProcess {
         try {
             var answer = answers.poll(ANSWER_TIMEOUT_S, TimeUnit.SECONDS);
             return answer == null
-                    ? new String[] {"failed", "0", "no answer in time, see " + errors}
+                    ? new String[] {"failed", "0", "timed out waiting for a response, see " + errors}
                     : answer;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -114,7 +114,7 @@ final class DriverProcess implements ClientProcess {
         command("leave");
         var answer = answer();
         if (!answer[0].equals("left")) {
-            throw new IllegalStateException(history + " cannot leave: " + answer[2]);
+            throw new IllegalStateException(history + " failed to leave the group: " + answer[2]);
         }
     }
 
@@ -136,7 +136,7 @@ final class DriverProcess implements ClientProcess {
                 process.destroyForcibly();
             }
         } catch (IOException e) {
-            process.destroyForcibly(); // Its input is gone, so it is going as well.
+            process.destroyForcibly(); // Its standard input is already closed, so it is exiting.
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();

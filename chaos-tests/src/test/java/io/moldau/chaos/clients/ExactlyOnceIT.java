@@ -29,23 +29,26 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Kafka Streams with `exactly_once_v2` and a store, services with the transactions of spring-kafka
-/// and of librdkafka, and a source of Kafka Connect, while nodes are killed: the output is what a
-/// computation without faults comes to.
+/// Runs exactly-once applications while nodes are killed, and checks that the output equals that of
+/// a run without faults. The applications are Kafka Streams with `exactly_once_v2` and a state
+/// store, transactional services built on spring-kafka and on librdkafka, and a Kafka Connect
+/// source.
 ///
-/// System properties: `moldau.streams.records` (20000), for all but `moldau.spring.records` (2000);
-/// `moldau.streams.kill.s` (4): between kills.
+/// System properties: `moldau.streams.records` (default 20000), the record count for all but
+/// Spring; `moldau.spring.records` (2000); `moldau.streams.kill.s` (4), the interval between kills.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExactlyOnceIT {
     private static final int RECORDS = Integer.getInteger("moldau.streams.records", 20_000);
 
-    /// Up to so many, each record has a transaction of its own, as is usual there.
+    /// The maximum number of transactions. Up to this many records, each record has its own
+    /// transaction, as is usual with Spring.
     private static final int SPRING_TRANSACTIONS = 2_000;
 
     private static final int SPRING_RECORDS =
             Integer.getInteger("moldau.spring.records", SPRING_TRANSACTIONS);
 
-    /// The input comes at this pace, so that every kill meets a program at work.
+    /// The input rate, which is limited so that the application is processing records at every
+    /// kill.
     private static final int RECORDS_PER_MS = 2;
 
     private static final Duration BETWEEN_KILLS =
@@ -58,7 +61,7 @@ class ExactlyOnceIT {
     private final Random random = new Random(7);
     private ClusterProcess cluster;
 
-    /// Where a program gets its records from.
+    /// Supplies input records to an application.
     private interface Input {
         void give(String key, String number) throws IOException;
     }
@@ -114,7 +117,7 @@ class ExactlyOnceIT {
     @Test
     void connectSendsEachLineOfAFileOnceThoughNodesAreKilled() throws Exception {
         // given
-        var output = topic("out-connect", 1); // Lines have no key that would keep their order.
+        var output = topic("out-connect", 1); // Lines have no key, so use one partition.
         var folder = folder("connect");
         var file = Files.createFile(folder.resolve("lines.txt"));
         var worker = new ConnectWorker();
@@ -134,9 +137,10 @@ class ExactlyOnceIT {
         assertNumbersFromOne(told, RECORDS);
     }
 
-    /// Whatever the program does, what it tells of each key is to be the numbers from 1 on.
+    /// Asserts that the output values of each key are 1, 2, 3 and so on, which holds for every
+    /// application here.
     private static void assertNumbersFromOne(List<String> told, int records) {
-        assertThat(told.size()).as("records told").isEqualTo(records);
+        assertThat(told.size()).as("output records").isEqualTo(records);
         for (int i = 0; i < KEYS; i++) {
             var key = "key" + i + " ";
             assertThat(told.stream().filter(line -> line.startsWith(key)).toList())
@@ -147,9 +151,10 @@ class ExactlyOnceIT {
         }
     }
 
-    /// Sends records through a program that reads one topic and writes another.
+    /// Sends records through an application that reads one topic and writes another.
     ///
-    /// @param program is given the bootstrap address, the two topics, and `more`
+    /// @param program the command line, to which the bootstrap address, the two topics and `more`
+    ///     are appended
     private List<String> pass(String name, List<String> program, int records, String... more)
             throws IOException {
         var input = topic("in-" + name, PARTITIONS);
@@ -200,16 +205,16 @@ class ExactlyOnceIT {
                 .start();
     }
 
-    /// Gives the records of each key the numbers from 1 on. Once the first has come through, the
-    /// others follow and nodes are killed.
+    /// Sends the values 1, 2, 3 and so on for each key. When the first record has reached the
+    /// output, sends the rest while killing nodes.
     ///
-    /// @return what is committed to `output`, each as key, blank and number
+    /// @return the records committed to `output`, each as the key, a space and the value
     private List<String> readWhileKilling(Input input, String output, int records)
             throws IOException {
         var told = new ArrayList<String>();
         try (var consumer = KeyedTopic.consumerOf(cluster.bootstrap(), output, "read_committed")) {
             input.give("key0", "1");
-            await("the program is at work")
+            await("the first output record")
                     .pollInSameThread()
                     .atMost(TIMEOUT)
                     .until(() -> told.addAll(poll(consumer, 200)));
@@ -229,7 +234,7 @@ class ExactlyOnceIT {
                 }
                 told.addAll(poll(consumer, 100));
             }
-            told.addAll(poll(consumer, 1_000)); // What comes now is one too many.
+            told.addAll(poll(consumer, 1_000)); // Any further record is a duplicate.
             System.out.printf(
                     "%s: %s records in %s s, %s nodes killed%n",
                     output, told.size(), since(begin).toSeconds(), kills);

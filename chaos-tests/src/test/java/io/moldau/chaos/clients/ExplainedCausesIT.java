@@ -20,8 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Everything that people ask about when a group rebalances, and what `moldau groups explain` says
-/// to it.
+/// Triggers each common cause of a rebalance and checks that `moldau groups explain` reports it.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExplainedCausesIT {
     private static final Duration SETTLES = Duration.ofSeconds(90);
@@ -77,7 +76,7 @@ class ExplainedCausesIT {
 
             var coordinator = cluster.node(described(group).coordinator().id());
             coordinator.kill();
-            await("another coordinator")
+            await("the coordinator change")
                     .atMost(SETTLES)
                     .untilAsserted(() ->
                             assertThat(explained(group))
@@ -86,11 +85,11 @@ class ExplainedCausesIT {
         }
     }
 
-    /// Its records take longer than `max.poll.interval.ms`, again and again.
+    /// Makes a member exceed `max.poll.interval.ms` repeatedly.
     private void handleSlowly(String group, String topic) throws Exception {
         try (var bert = worker("bert", group, topic)) {
             for (int i = 0; i < 2; i++) {
-                await("something to read").atMost(SETTLES).until(() -> bert.ownedCount() > 0);
+                await("an assignment").atMost(SETTLES).until(() -> bert.ownedCount() > 0);
                 bert.getStuck();
                 awaitGroup(group, 1);
                 bert.goOn();
@@ -100,7 +99,7 @@ class ExplainedCausesIT {
         awaitGroup(group, 1);
     }
 
-    /// The next version of an application takes the place of the last.
+    /// Simulates a deployment: a member stops and is replaced by one with the same client ID.
     private void deploy(String group, String topic) throws Exception {
         for (int version = 1; version <= 2; version++) {
             try (var _ = worker("carl", group, topic)) {
@@ -136,11 +135,11 @@ class ExplainedCausesIT {
 
     private static Map<String, String> protocolOf(String group) {
         return group.endsWith("consumer")
-                ? Map.of("group.protocol", "consumer") // There the group has the rest.
+                ? Map.of("group.protocol", "consumer") // The timeouts are group settings.
                 : Map.of("session.timeout.ms", SESSION_MS, "heartbeat.interval.ms", "300");
     }
 
-    /// Waits until the group has so many members, and all have agreed.
+    /// Waits until the group is stable and has `size` members.
     private void awaitGroup(String group, int size) {
         await(size + " members of " + group)
                 .atMost(SETTLES)
@@ -162,7 +161,7 @@ class ExplainedCausesIT {
                 .output();
     }
 
-    /// One cause, as JSON.
+    /// Returns a regular expression that matches one rebalance reason in the JSON output.
     private static String told(String kind, String client) {
         return "\"kind\": ?\"%s\"[^}]*\"client\": ?\"%s\"".formatted(kind, client);
     }

@@ -15,15 +15,15 @@ import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.transaction.KafkaTransactionManager;
 import org.springframework.util.backoff.FixedBackOff;
 
-/// A service as people write them with spring-kafka: what it reads and what it sends hold together
-/// or not at all.
+/// A typical spring-kafka service that forwards records, committing the consumed offsets and the
+/// output in one transaction.
 final class ForwardingService {
     private static final int THREADS = 2;
 
     private ForwardingService() {}
 
-    /// @param arguments the bootstrap address, the topic to read, the one to write, and how many
-    ///   records a transaction has at most
+    /// @param arguments the bootstrap address, the input topic, the output topic and the maximum
+    ///     number of records per transaction
     public static void main(String[] arguments) {
         var bootstrap = arguments[0];
         int together = Integer.parseInt(arguments[3]);
@@ -47,7 +47,7 @@ final class ForwardingService {
 
         var container = new ConcurrentMessageListenerContainer<>(consumers(bootstrap), properties);
         container.setConcurrency(THREADS);
-        // Spring would else leave a record out that has failed ten times.
+        // By default, Spring skips a record after ten failed attempts.
         container.setAfterRollbackProcessor(
                 new DefaultAfterRollbackProcessor<>(
                         new FixedBackOff(200, FixedBackOff.UNLIMITED_ATTEMPTS)));

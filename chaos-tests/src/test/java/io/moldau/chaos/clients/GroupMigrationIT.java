@@ -23,10 +23,10 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
 import org.junit.jupiter.api.Test;
 
-/// A group of twenty moves from the classic protocol to the new one and back, member by member,
-/// while records arrive.
+/// Migrates a group from the classic protocol to the consumer protocol and back, one member at a
+/// time, while records are produced.
 ///
-/// System property: `moldau.migration.members` (20).
+/// System property: `moldau.migration.members` (default 20).
 class GroupMigrationIT {
     private static final int MEMBERS = Integer.getInteger("moldau.migration.members", 20);
     private static final int PARTITIONS = 2 * MEMBERS;
@@ -73,12 +73,12 @@ class GroupMigrationIT {
         members.add(member);
     }
 
-    /// One member after the other gives way to one that speaks the other protocol.
+    /// Replaces the members, one at a time, with members that use `protocol`.
     private void move(String bootstrap, String protocol) {
         for (int i = 0; i < MEMBERS; i++) {
             add(bootstrap, protocol);
             members.removeFirst().close();
-            await("the new member has something to read")
+            await("the new member has an assignment")
                     .atMost(SETTLES)
                     .until(members.getLast()::hasPartitions);
         }
@@ -86,7 +86,7 @@ class GroupMigrationIT {
     }
 
     private void awaitAllOwned() {
-        await("every partition is read")
+        await("every partition is assigned")
                 .atMost(SETTLES)
                 .until(() -> register.ownedCount() == PARTITIONS);
     }
@@ -110,7 +110,7 @@ class GroupMigrationIT {
                 ends.merge(partition, offset + 1, Math::max);
             }
         }
-        await("every record is read")
+        await("every record is consumed")
                 .atMost(SETTLES)
                 .untilAsserted(() ->
                         assertThat(

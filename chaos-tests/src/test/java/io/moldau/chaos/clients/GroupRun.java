@@ -17,7 +17,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
-/// A group of one kind of client over some topics, growing and shrinking while records arrive.
+/// A group whose members all use the same client library. Tests add and remove members while
+/// records are produced.
 final class GroupRun implements AutoCloseable {
     private static final Duration SETTLES = Duration.ofSeconds(60);
 
@@ -37,7 +38,8 @@ final class GroupRun implements AutoCloseable {
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
     }
 
-    /// One more member, and waits until every partition is with exactly one and everybody has some.
+    /// Adds a member and waits until each partition has exactly one owner and each member has a
+    /// partition.
     void grow() {
         var member = client.start(group + "-" + (all.size() + 1), bootstrap);
         present.add(member);
@@ -46,7 +48,7 @@ final class GroupRun implements AutoCloseable {
         awaitSettled();
     }
 
-    /// The youngest member leaves, and waits until the others have everything.
+    /// Removes the newest member and waits until the others own all partitions.
     void shrink() {
         var member = present.removeLast();
         member.leave();
@@ -58,7 +60,7 @@ final class GroupRun implements AutoCloseable {
 
     private void awaitSettled() {
         var partitions = endOffsets().keySet();
-        await("settled with " + present.size())
+        await("a complete assignment, member count " + present.size())
                 .atMost(SETTLES)
                 .untilAsserted(() ->
                         assertThat(present)
@@ -71,8 +73,8 @@ final class GroupRun implements AutoCloseable {
                                         assertThat(member.history().failures()).isEmpty()));
     }
 
-    /// All assigned partitions; one that two members have is told with a mark, so it equals nothing
-    /// that exists.
+    /// Returns all assigned partitions. A partition with two owners is added again with a suffix,
+    /// so that the result cannot equal the expected set.
     private static Set<String> shares(List<? extends ClientProcess> members) {
         var shares = new TreeSet<String>();
         for (var member : members) {
@@ -83,7 +85,7 @@ final class GroupRun implements AutoCloseable {
         return shares;
     }
 
-    /// Waits until every record reached somebody.
+    /// Waits until every record has been consumed.
     void awaitAll() {
         await("all records of " + topics)
                 .atMost(SETTLES)
@@ -91,7 +93,7 @@ final class GroupRun implements AutoCloseable {
                         () -> assertThat(GroupChecker.check(histories(), endOffsets())).isEmpty());
     }
 
-    /// Waits until so many records more than before reached the members of this run.
+    /// Waits until the members have received at least `count` records in total.
     void awaitReceived(int count) {
         await("received " + count)
                 .atMost(SETTLES)
@@ -112,7 +114,7 @@ final class GroupRun implements AutoCloseable {
         return all.stream().mapToInt(MemberHistory::receivedCount).sum();
     }
 
-    /// Log end of every partition, by name.
+    /// Returns the log end offset of every partition, keyed by partition name.
     Map<String, Long> endOffsets() {
         try {
             var queries = new HashMap<TopicPartition, OffsetSpec>();
@@ -137,7 +139,7 @@ final class GroupRun implements AutoCloseable {
         }
     }
 
-    /// The group's positions as the broker keeps them, of partitions that have records.
+    /// Returns the group's committed offsets, keyed by partition name.
     Map<String, Long> committed() {
         try {
             var committed = new HashMap<String, Long>();

@@ -20,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// The program for `kafka-clients`: compiled once, run against every release from 2.5 on.
+/// The driver for `kafka-clients`. It is compiled once and runs against every version from 2.5 on.
 final class JavaDriver extends Driver {
     private final Map<String, Object> extra = new HashMap<>();
     private Member member;
@@ -47,7 +47,7 @@ final class JavaDriver extends Driver {
         settings.put("acks", "all");
         settings.put(
                 "enable.idempotence",
-                "true"); // Not the default before 3.0, and without it a retry may reorder.
+                "true"); // Not the default before 3.0; without it, a retry may reorder records.
         settings.put("linger.ms", "5");
         try (var producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
@@ -76,7 +76,7 @@ final class JavaDriver extends Driver {
                 successor.initTransactions();
             }
             if (commits(producer)) {
-                throw new IllegalStateException("a fenced producer has committed");
+                throw new IllegalStateException("a fenced producer committed its transaction");
             }
             return null;
         }
@@ -129,7 +129,7 @@ final class JavaDriver extends Driver {
         settings.put("group.id", group);
         settings.put("auto.offset.reset", "earliest");
         settings.put("enable.auto.commit", "false");
-        if (!"consumer".equals(extra.get("group.protocol"))) { // There the group has them.
+        if (!"consumer".equals(extra.get("group.protocol"))) { // KIP-848: group settings.
             settings.put("heartbeat.interval.ms", "300");
             settings.put("session.timeout.ms", "30000");
         }
@@ -143,7 +143,7 @@ final class JavaDriver extends Driver {
         member.join();
     }
 
-    /// One consumer on its own thread, as the library wants it.
+    /// Runs one consumer on a dedicated thread, because the consumer is not thread-safe.
     private static final class Member extends Thread implements ConsumerRebalanceListener {
         private final KafkaConsumer<String, String> consumer;
         private final List<String> topics;

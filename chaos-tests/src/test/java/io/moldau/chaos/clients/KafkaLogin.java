@@ -9,15 +9,15 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Sends one record by the kafka-clients of its class path for each line of standard input, as
-/// [SpringLogin] does.
+/// Sends one record per line of standard input with the `kafka-clients` on the class path. See
+/// [SpringLogin] for the input format.
 final class KafkaLogin {
     private static final String PASSWORD =
             "org.apache.kafka.common.security.MODULELoginModule required username=\"%s\" password=\"%s\";";
 
     private KafkaLogin() {}
 
-    /// @param arguments the file with the certificate to trust
+    /// @param arguments the path of the trusted certificate
     public static void main(String[] arguments) throws Exception {
         var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -31,8 +31,8 @@ final class KafkaLogin {
         }
     }
 
-    /// @param words protocol, address, mechanism, user and password
-    /// @param trusted the file with the certificate to trust
+    /// @param words the protocol, address, mechanism, user and password
+    /// @param trusted the path of the trusted certificate
     static Map<String, Object> settings(String[] words, String trusted) {
         return Map.of(
                 "security.protocol",

@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// kcat as people run it: one process to send, one to be a member. It commits by itself, at the
-/// latest when it leaves.
+/// Runs kcat, with one process for each produce command and one for the group member. The member
+/// commits offsets automatically, at the latest when it leaves.
 final class KcatProcess implements ClientProcess {
     private static final int TIMEOUT_S = 120;
     private static final Duration IDLE = Duration.ofMillis(500);
@@ -46,7 +46,7 @@ final class KcatProcess implements ClientProcess {
 
     @Override
     public Outcome transact(String topic, String group) {
-        return new Outcome.Cannot("kcat has no transactions");
+        return new Outcome.Cannot("kcat does not support transactions");
     }
 
     @Override
@@ -105,14 +105,14 @@ final class KcatProcess implements ClientProcess {
             member =
                     new ProcessBuilder(line)
                             .redirectErrorStream(true)
-                            .start(); // One pipe keeps the order.
+                            .start(); // One pipe preserves the order.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        listener = Thread.ofPlatform().daemon().start(this::listen);
+        listener = Thread.ofPlatform().daemon().start(this::readOutput);
     }
 
-    private void listen() {
+    private void readOutput() {
         try (var lines =
                 new BufferedReader(
                         new InputStreamReader(member.getInputStream(), StandardCharsets.UTF_8))) {
@@ -120,7 +120,7 @@ final class KcatProcess implements ClientProcess {
                 listen(line, System.currentTimeMillis());
             }
         } catch (IOException e) {
-            history.take(new String[] {"failed", "0", "output ended: " + e.getMessage()});
+            history.take(new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
         }
     }
 
@@ -143,7 +143,7 @@ final class KcatProcess implements ClientProcess {
         }
     }
 
-    /// True as long as the number does not change.
+    /// Returns a predicate that is true while the value does not change.
     private static Predicate<Integer> same() {
         var last = new AtomicInteger(-1);
         return count -> last.getAndSet(count) == count;
@@ -157,8 +157,8 @@ final class KcatProcess implements ClientProcess {
                 .collect(Collectors.toSet());
     }
 
-    /// A signal makes it drop what it has fetched and already counts as consumed, so it is told to
-    /// stop when it is idle.
+    /// Waits until kcat is idle before stopping it. On a signal, kcat drops records that it has
+    /// fetched and already counts as consumed.
     @Override
     public void leave() {
         await("kcat is idle")
@@ -167,11 +167,10 @@ final class KcatProcess implements ClientProcess {
                 .until(history::receivedCount, same());
         var held = history.assignment();
         member.toHandle()
-                .destroy(); // Unlike the process itself this keeps its output open, where it has
-        // more to say.
+                .destroy(); // Unlike Process.destroy(), this keeps the output open.
         try {
             if (!member.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("kcat does not stop");
+                throw new IllegalStateException("kcat did not exit");
             }
             listener.join();
         } catch (InterruptedException e) {

@@ -20,7 +20,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// A topic that a program filled with records 0 … n-1, read back with the newest Java client.
+/// Reads and verifies a topic that a driver filled with records 0 to n-1, using the latest Java
+/// client.
 final class KeyedTopic {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -31,13 +32,14 @@ final class KeyedTopic {
         return read(bootstrap, topic, "read_uncommitted", -1);
     }
 
-    /// Markers take offsets too, so the reader must know how many records there are.
+    /// Reads `count` committed records. The count cannot be derived from the end offsets, because
+    /// transaction markers also occupy offsets.
     static List<ConsumerRecord<String, String>> readCommitted(
             String bootstrap, String topic, int count) {
         return read(bootstrap, topic, "read_committed", count);
     }
 
-    /// Reads all partitions of any topic from their beginnings.
+    /// Returns a consumer that reads all partitions of the topic from the beginning.
     static KafkaConsumer<String, String> consumerOf(
             String bootstrap, String topic, String isolation) {
         var settings =
@@ -78,7 +80,8 @@ final class KeyedTopic {
         }
     }
 
-    /// Every number once, under its own key, and each key in one partition in the order of sending.
+    /// Asserts that each record appears once with the right key, and that the records of a key are
+    /// in one partition, in send order.
     static void assertWhole(List<ConsumerRecord<String, String>> records, long count) {
         var seen = new HashSet<Long>();
         var lastOfKey = new HashMap<String, Long>();
@@ -87,20 +90,20 @@ final class KeyedTopic {
             long i = Long.parseLong(Driver.numberIn(record.value()));
             assertThat(record.value()).as("value of %s", record).isEqualTo(Driver.valueOf(i));
             assertThat(record.key()).as("key of %s", record).isEqualTo(Driver.keyOf(i));
-            assertThat(seen.add(i)).as("record %s came once", i).isTrue();
+            assertThat(seen.add(i)).as("record %s appears once", i).isTrue();
             Long before = lastOfKey.put(record.key(), i);
             assertThat(before == null || before < i)
                     .as("%s: %s after %s", record.key(), i, before)
                     .isTrue();
             Integer partition = partitionOfKey.putIfAbsent(record.key(), record.partition());
             assertThat(partition == null || partition == record.partition())
-                    .as("%s moved", record.key())
+                    .as("%s stays in one partition", record.key())
                     .isTrue();
         }
         assertThat(seen).hasSize(Math.toIntExact(count));
     }
 
-    /// The compressions of a topic's batches as they lie on the disk.
+    /// Returns the compression codecs of the topic's batches on disk.
     static Set<String> codecsOnDisk(Path data, String topic) {
         var codecs = new TreeSet<String>();
         try (var files = Files.walk(data)) {

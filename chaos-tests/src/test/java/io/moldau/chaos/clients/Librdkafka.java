@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// The C library of a release that knows `group.protocol=consumer` (2.12 or later), built from the
-/// sources that an npm package brings: distributions have older ones.
+/// Builds a version of librdkafka that supports `group.protocol=consumer` (2.12 or later) from the
+/// sources in an npm package, because Linux distributions ship older versions.
 ///
-/// Python's `confluent_kafka` runs with either, since the library's interface has not changed.
+/// Python's `confluent_kafka` works with either version, because the library's ABI is unchanged.
 final class Librdkafka {
     private static final String PACKAGE = "@confluentinc/kafka-javascript@1.11.1";
 
-    /// With what a member of a group needs, and nothing more.
+    /// Builds only the features that a group member needs.
     private static final String BUILD =
             """
             set -e
@@ -29,7 +29,7 @@ final class Librdkafka {
 
     private Librdkafka() {}
 
-    /// Why there is none on this machine, if there is none.
+    /// Builds the library if necessary, and returns the reason if that fails.
     static Optional<String> missing() {
         var library = folder().resolve("librdkafka.so.1");
         if (Files.exists(library)) {
@@ -48,7 +48,7 @@ final class Librdkafka {
                             .waitFor();
             return status == 0
                     ? Optional.empty()
-                    : Optional.of("librdkafka cannot be built, see " + log);
+                    : Optional.of("failed to build librdkafka, see " + log);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -57,7 +57,7 @@ final class Librdkafka {
         }
     }
 
-    /// Has a program take this library instead of the system's.
+    /// Returns the environment that makes a program load this library instead of the system's.
     static Map<String, String> environment() {
         return Map.of("LD_LIBRARY_PATH", folder().toString());
     }

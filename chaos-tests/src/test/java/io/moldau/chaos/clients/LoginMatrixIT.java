@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Every mechanism that needs no web server, in the clear and over TLS, with the clients that
-/// people have.
+/// Tests each client library with every SASL mechanism that needs no HTTP server, with and without
+/// TLS.
 class LoginMatrixIT {
     private static final List<String> PROTOCOLS = List.of("SASL_SSL", "SASL_PLAINTEXT");
     private static final List<String> BY_PASSWORD =
@@ -47,7 +47,8 @@ class LoginMatrixIT {
     private static TestRealm realm;
     private static Path users;
 
-    /// A way to log in, and what a client prints that has done it.
+    /// The parameters of one authentication. `toString()` is the line that a client prints on
+    /// success.
     private record Login(
             String protocol, String address, String mechanism, String user, String secret) {
         String words() {
@@ -101,7 +102,8 @@ class LoginMatrixIT {
         realm = new TestRealm(folder.resolve("realm"));
         System.setProperty(REALM_FILE, realm.configuration().toString());
         users = realm.keytab("shop");
-        // Some clients ask for the address that they were told, and Java for the name behind it.
+        // Some clients use the advertised address in the service principal; Java uses the host name
+        // that it resolves to.
         var name = InetAddress.getLoopbackAddress().getCanonicalHostName();
         var keys = realm.keytab("kafka/127.0.0.1", "kafka/" + name);
         settings.merge("sasl.enabled.mechanisms", "GSSAPI", (some, more) -> some + "," + more);
@@ -150,7 +152,7 @@ class LoginMatrixIT {
         assertKcatLogsIn(BY_TICKET);
     }
 
-    /// Where clients by librdkafka find what speaks Kerberos, on Debian and on Fedora.
+    /// Requires the GSSAPI plugin that librdkafka loads, at its Debian or Fedora path.
     private static void assumeLibrdkafkaAsksForTickets() throws IOException {
         TestRealm.missing().ifPresent(Assumptions::abort);
         var plugin = Path.of("sasl2", "libgssapiv2.so");
@@ -210,7 +212,7 @@ class LoginMatrixIT {
                 BY_TICKET);
     }
 
-    /// It knows no Kerberos.
+    /// KafkaJS does not support Kerberos.
     @Test
     void kafkaJsLogsIn() throws Exception {
         assertLogsIn(new Client.KafkaJs(), "node", "login_kafkajs.js", BY_PASSWORD);
@@ -221,7 +223,7 @@ class LoginMatrixIT {
         assertLogsIn(SpringLogin.class, "spring-kafka");
     }
 
-    /// Older ones do so too, but not on this Java.
+    /// Older versions are left out because their SASL client does not work on this JDK.
     @ParameterizedTest
     @ValueSource(strings = {"4.4.0", "3.9.1"})
     void kafkasOwnClientLogsIn(String version) throws Exception {
@@ -268,7 +270,7 @@ class LoginMatrixIT {
         assertThat(said.lines()).containsAll(logins.stream().map(Login::toString).toList());
     }
 
-    /// What MIT Kerberos and Java need to know to ask for a user's tickets.
+    /// Returns the environment that MIT Kerberos and Java need to obtain the user's tickets.
     private static Map<String, String> tickets() {
         return realm == null
                 ? Map.of()

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The table of what each client did, for people: printed, and kept as `client-matrix.md`.
+/// The table of results per client. It is printed and saved as `client-matrix.md`.
 final class Matrix {
     private final Map<String, Map<String, String>> rows = new LinkedHashMap<>();
     private final List<String> notes = new ArrayList<>();

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What one member told so far. Written by the thread that reads its output, read by the test.
+/// The events that one member has reported. Written by the thread that reads the member's output
+/// and read by the test.
 final class MemberHistory {
     private final String member;
     private final List<GroupEvent> events = new ArrayList<>();
@@ -25,7 +26,7 @@ final class MemberHistory {
         this.member = member;
     }
 
-    /// Takes one line of a program's output, split at its tabs.
+    /// Records one line of a driver's output, split into its fields.
     synchronized void take(String[] fields) {
         long timeMs = Long.parseLong(fields[1]);
         switch (fields[0]) {
@@ -77,7 +78,8 @@ final class MemberHistory {
         return received;
     }
 
-    /// The longest time in which it got no record of a partition that it had all along.
+    /// Returns the longest interval between two records of a partition that stayed assigned to the
+    /// member.
     synchronized Duration longestPause() {
         var lastMs = new HashMap<String, Long>();
         long longestMs = 0;
@@ -90,14 +92,14 @@ final class MemberHistory {
                     longestMs = Math.max(longestMs, before == null ? 0 : record.timeMs() - before);
                 }
                 case Committed _ -> {
-                    // Nothing that the member waits for.
+                    // Commits do not affect the pause.
                 }
             }
         }
         return Duration.ofMillis(longestMs);
     }
 
-    /// Lines that the library itself logged about rebalances.
+    /// Returns the lines that the client library logged about rebalances.
     synchronized List<String> log() {
         return List.copyOf(log);
     }
@@ -108,7 +110,7 @@ final class MemberHistory {
 
     @Override
     public synchronized String toString() {
-        return "%s has %s, received %s%s"
+        return "%s owns %s, received %s%s"
                 .formatted(member, assignment, received, failures.isEmpty() ? "" : ", " + failures);
     }
 }

@@ -21,17 +21,21 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The tutorials' lab: a user of SCRAM-SHA-512 whose rules are two prefixes, all of it made by
-/// Kafka's own tools, and the lab's clients with it.
+/// Reproduces a common tutorial setup: a SCRAM-SHA-512 user with two prefixed ACLs, created with
+/// Kafka's own tools and used by the tutorial's clients.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PrefixedUserIT {
     private static final String MODULE =
             "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private static final String TOPIC = "edu-topic01";
 
-    /// What any user may ask for, in the words of Kafka's manual.
+    /// One command line for each of Kafka's tools, as given in Kafka's documentation.
     private static final String TOOLS =
             """
             kafka-acls --bootstrap-server ADDRESS --command-config FILE --list
@@ -73,7 +77,7 @@ class PrefixedUserIT {
         settings.put(
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings.put("super.users", "User:admin");
-        settings.put("delegation.token.secret.key", "what all keys are made of");
+        settings.put("delegation.token.secret.key", "delegation token test secret");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("log.dir", folder.resolve("data").toString());
         settings.put("cluster.listen", "127.0.0.1:0");
@@ -129,7 +133,7 @@ class PrefixedUserIT {
                         .formatted(MODULE, user, password));
     }
 
-    /// Runs a line as its user types it.
+    /// Runs a tool's command line with the credentials of `user`.
     private static Result run(String user, String line) {
         var words =
                 line.replace("ADDRESS", address)
@@ -144,6 +148,8 @@ class PrefixedUserIT {
         assertThat(result.exitStatus()).as("%s: %s", line, result).isZero();
     }
 
+    /// Runs last, because it creates a second topic within the prefix.
+    @Order(3)
     @Test
     void springAndPythonReadWhatTheOtherWrites() {
         // given
@@ -181,6 +187,7 @@ class PrefixedUserIT {
         }
     }
 
+    @Order(1)
     @Test
     void everyToolLogsInWithItsCommandConfig() {
         var failed = new TreeMap<String, Result>();
@@ -199,6 +206,7 @@ class PrefixedUserIT {
         assertThat(failed).isEqualTo(Map.of());
     }
 
+    @Order(2)
     @Test
     void whatIsOutsideThePrefixIsNotThereForTheUser() {
         succeed(

@@ -22,17 +22,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// A Spring application, Python scripts and plain Java consumers in one group: who gets what when
-/// they come and go.
+/// Checks the assignments of a group of Spring, Python and Java consumers as members join and
+/// leave.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RebalanceScenarioIT {
     private static final Duration SETTLES = Duration.ofSeconds(60);
     private static final int RECORDS = 300;
 
-    /// From one record of a partition to its next.
+    /// The interval between two records of a partition.
     private static final Duration PACE = Duration.ofMillis(20);
 
-    /// As the broker asks members of the new protocol to report.
+    /// The heartbeat interval that the broker assigns to members that use the consumer protocol.
     private static final int HEARTBEAT_MS = 500;
 
     private BrokerProcess broker;
@@ -57,8 +57,8 @@ class RebalanceScenarioIT {
         }
     }
 
-    /// The lines and numbers of the tutorial. Range gives the first partitions to the first member
-    /// id, and Spring's `consumer-…` comes before `kafka-python-…`.
+    /// Reproduces the log lines and assignments of the tutorial. The range assignor gives the first
+    /// partitions to the lowest member ID, and Spring's `consumer-…` sorts before `kafka-python-…`.
     @Test
     void sharesThreePartitionsBetweenSpringAndPython() throws Exception {
         var python = Client.kafkaPython();
@@ -113,8 +113,8 @@ class RebalanceScenarioIT {
         }
     }
 
-    /// The same with `group.protocol=consumer`, for those who know it: then the others, of the old
-    /// protocol, are served along with them.
+    /// Runs the same scenario with `group.protocol=consumer` in the clients that support it. The
+    /// other clients join the same group with the classic protocol.
     @Test
     void onlyPartitionsThatMovePauseWithTheNewProtocol() throws Exception {
         var python = Client.kafkaPython();
@@ -161,7 +161,7 @@ class RebalanceScenarioIT {
         }
     }
 
-    /// Five libraries in one group agree on `range`, whoever of them leads it.
+    /// Five libraries in one group select `range`, regardless of which member is the group leader.
     @Test
     void findsTheOneProtocolThatAllMembersKnow() throws Exception {
         var topic = "mixed";
@@ -217,18 +217,19 @@ class RebalanceScenarioIT {
         }
     }
 
-    /// The keys of the records are spread by chance.
+    /// The bounds are wide because keys are hashed to partitions.
     private static void hasAboutAThird(ClientProcess member) {
         assertThat(member.history().receivedCount()).isBetween(RECORDS / 5, RECORDS / 2);
     }
 
-    /// Who waits for others does so until they have reported.
+    /// Asserts that the member never waited for another member, which would take at least until
+    /// that member's next heartbeat.
     private static void hasWaitedForNobody(ClientProcess member) {
         assertThat(member.history().longestPause().toMillis())
                 .isLessThan((long) (HEARTBEAT_MS * Acceptance.machineBusyness()));
     }
 
-    /// Waits until each has got some records more.
+    /// Waits until each member has received more records.
     private static void awaitMore(ClientProcess... members) {
         for (var member : members) {
             int before = member.history().receivedCount();
@@ -239,7 +240,7 @@ class RebalanceScenarioIT {
     }
 
     private static void awaitShare(ClientProcess member, String... partitions) {
-        await("share of " + member.history())
+        await("assignment of " + member.history())
                 .atMost(SETTLES)
                 .untilAsserted(() ->
                         assertThat(member.history().assignment())
@@ -276,7 +277,7 @@ class RebalanceScenarioIT {
                 .partitionAssignor();
     }
 
-    /// The members that have something.
+    /// Returns the members that own at least one partition.
     private static Set<ClientProcess> sharesOf(ClientProcess... members) {
         var busy = new HashSet<ClientProcess>();
         for (var member : members) {
@@ -293,7 +294,7 @@ class RebalanceScenarioIT {
         read.forEach(record ->
                 ends.merge(topic + "-" + record.partition(), record.offset() + 1, Math::max));
         var histories = List.of(members).stream().map(ClientProcess::history).toList();
-        await("all of " + topic)
+        await("all records of " + topic)
                 .atMost(SETTLES)
                 .untilAsserted(() ->
                         assertThat(

@@ -28,11 +28,10 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.listener.ContainerProperties.AckMode;
 import org.springframework.kafka.support.Acknowledgment;
 
-/// The program for spring-kafka: a `KafkaTemplate`, and a `@KafkaListener` in an application
-/// context.
+/// The driver for spring-kafka: a `KafkaTemplate` and a `@KafkaListener` in an application context.
 ///
-/// What a member was assigned is taken from the line that Spring itself logs, since that line is
-/// what its users see.
+/// The assignment is parsed from the line that Spring logs, because that line is what Spring's
+/// users see.
 final class SpringDriver extends Driver {
     private static final Logger SPRING = Logger.getLogger("org.springframework.kafka");
     private static final Pattern REBALANCE =
@@ -46,7 +45,7 @@ final class SpringDriver extends Driver {
         this.common = common;
     }
 
-    /// What every client of the application is given.
+    /// The settings common to all clients of the application.
     record Settings(Map<String, Object> values) {
         private Map<String, Object> with(Map<String, Object> more) {
             var all = new HashMap<>(values);
@@ -112,7 +111,7 @@ final class SpringDriver extends Driver {
         ConcurrentKafkaListenerContainerFactory<String, String> kafkaListenerContainerFactory(
                 Settings common) {
             var settings = common.with(Map.of("auto.offset.reset", "earliest"));
-            if (!"consumer".equals(settings.get("group.protocol"))) { // There the group has them.
+            if (!"consumer".equals(settings.get("group.protocol"))) { // KIP-848: group settings.
                 settings.put("heartbeat.interval.ms", "300");
                 settings.put("session.timeout.ms", "30000");
             }
@@ -153,8 +152,8 @@ final class SpringDriver extends Driver {
         }
     }
 
-    /// `edu-topic01-cg: partitions assigned: [edu-topic01-0, edu-topic01-1]`. With the new protocol
-    /// it names those alone that came or went.
+    /// Parses lines such as `edu-topic01-cg: partitions assigned: [edu-topic01-0, edu-topic01-1]`.
+    /// With the consumer protocol, a line lists only the added or revoked partitions.
     private static final class RebalanceLines extends Handler {
         private final Set<String> owned = new TreeSet<>();
 

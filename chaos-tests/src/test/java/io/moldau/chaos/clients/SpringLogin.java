@@ -9,12 +9,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
 
-/// Sends one record by spring-kafka for each line of standard input: protocol, address, mechanism,
-/// user, password; for Kerberos principal and keytab.
+/// Sends one record per line of standard input with spring-kafka. A line has the protocol, address,
+/// mechanism, user and password. For Kerberos, the last two are the principal and the keytab.
 final class SpringLogin {
     private SpringLogin() {}
 
-    /// @param arguments the file with the certificate to trust
+    /// @param arguments the path of the trusted certificate
     public static void main(String[] arguments) throws Exception {
         var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {

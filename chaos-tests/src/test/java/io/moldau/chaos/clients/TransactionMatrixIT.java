@@ -19,8 +19,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Transactions of every client that has them: of those that announce their partitions as of those
-/// that just write.
+/// Tests transactions with every client that supports them, whether it adds partitions explicitly
+/// with AddPartitionsToTxn or implicitly with Produce (KIP-890).
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TransactionMatrixIT {
     private BrokerProcess broker;

@@ -9,8 +9,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Gives every partition of a topic a record at an even pace, in the form that the driver programs
-/// read.
+/// Produces to every partition of a topic at a fixed interval, in the record format that the
+/// drivers read.
 final class Trickle implements AutoCloseable {
     private final String bootstrap;
     private final String topic;
@@ -19,7 +19,7 @@ final class Trickle implements AutoCloseable {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread;
 
-    /// @param pace from one record of a partition to its next
+    /// @param pace the interval between two records of a partition
     Trickle(String bootstrap, String topic, int partitions, Duration pace) {
         this.bootstrap = bootstrap;
         this.topic = topic;
@@ -47,7 +47,7 @@ final class Trickle implements AutoCloseable {
         }
     }
 
-    /// Returns when all that was sent has arrived.
+    /// Stops producing and waits until all sends have completed.
     void stop() {
         stopped.countDown();
         Threads.join(thread);

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// A member of a group that can get stuck in what it does between two polls.
+/// A group member that a test can block between two polls, to simulate slow processing.
 final class Worker implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -53,7 +53,7 @@ final class Worker implements AutoCloseable {
         return ownedCount;
     }
 
-    /// Its next record takes until [#goOn()].
+    /// Blocks the member after its current poll until [#goOn()] is called.
     void getStuck() {
         synchronized (lock) {
             isStuck = true;

@@ -1,24 +1,25 @@
-/// The clients that people have, each in a process of its own, and what the broker promises all of
-/// them.
+/// Compatibility tests with widely used client libraries, each running in its own process.
 ///
-/// What lives here: small programs, one per client library, that all obey the same commands; the
-/// harness that runs them and reads what they saw; and the matrix of clients and compressions. What
-/// it may touch: `chaos.run`, client libraries, processes; never the broker's classes.
+/// The package contains one small driver program per library, the harness that starts the drivers
+/// and reads their events, and the matrix of clients and compression codecs. The tests use
+/// `chaos.run`, client libraries and processes. Those that need an in-process node also use the
+/// broker's classes.
 ///
-/// A program is started with the bootstrap address and then told on standard input, a line each:
+/// A driver takes the bootstrap address as an argument and reads one command per line from standard
+/// input:
 ///
-/// - `produce TOPIC CODEC FROM COUNT`: sends the records FROM … FROM+COUNT-1; record i has the key
-///   `k<i % 100>` and the value `<i>|` and some text. Answers `produced COUNT`, or `cannot REASON`
-///   when the library lacks the codec
-/// - `transact TOPIC GROUP`: commits records 0 to 9 and offset 5 of the topic's partition 0, aborts
-///   records 10 to 19 and offset 9, sends records 20 to 29 and has another producer take its
-///   transactional id before it commits. Answers `produced 10` if that commit fails, or `cannot
-///   REASON`
-/// - `join GROUP TOPIC,…`: becomes a member, commits by itself after every poll
-/// - `leave`: closes the consumer and answers `left`
-/// - end of input: ends
+/// - `produce TOPIC CODEC FROM COUNT`: sends records FROM to FROM+COUNT-1. Record i has the key
+///   `k<i % 100>` and the value `<i>|` followed by filler text. Responds with `produced COUNT`, or
+///   with `cannot REASON` if the library does not support the codec.
+/// - `transact TOPIC GROUP`: commits records 0 to 9 with offset 5 for partition 0 of the topic,
+///   aborts records 10 to 19 with offset 9, then sends records 20 to 29 and is fenced by another
+///   producer with the same transactional ID before it commits. Responds with `produced 10` if that
+///   commit fails, or with `cannot REASON`.
+/// - `join GROUP TOPIC,…`: joins the group and commits offsets after every poll.
+/// - `leave`: closes the consumer and responds with `left`.
+/// - End of input: exits.
 ///
-/// It tells on standard output, fields parted by tabs, the second always the time in milliseconds:
-/// `assigned T-P,…` (all that it now has), `record T P OFFSET KEY I`, `committed T P OFFSET`,
-/// `failed REASON`.
+/// A driver writes events to standard output as tab-separated fields, the second of which is always
+/// the time in milliseconds: `assigned T-P,…` (the full current assignment), `revoked T-P,…`,
+/// `record T P OFFSET KEY I`, `committed T P OFFSET`, `log LINE` and `failed REASON`.
 package io.moldau.chaos.clients;

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/// What a producer is answered and a consumer can read, for every `acks`, every
-/// `min.insync.replicas` and every number of replicas that live, against what Kafka 4.3.1 did.
+/// Compares the produce result and the readable records with those of Kafka 4.3.1, for every
+/// combination of `acks`, `min.insync.replicas` and number of live replicas.
 ///
-/// The topics are on nodes 1, 2 and 3 of five: with two of them gone the cluster still decides.
-/// `-Dmoldau.golden.record=FOLDER` writes the table down instead of comparing it; run so on the
-/// real Kafka it gives the two files in `resources/cluster`.
+/// The topics are on nodes 1, 2 and 3 of five, so that the metadata quorum keeps its majority when
+/// two of them are down. `-Dmoldau.golden.record=DIRECTORY` also writes the results to files;
+/// against Kafka itself, that produces the two files in `resources/cluster`.
 class AcksTableIT {
     private static final int NODES = 5;
     private static final int REPLICAS = 3;
@@ -39,7 +39,8 @@ class AcksTableIT {
     private static final List<String> ACKS = List.of("0", "1", "all");
     private static final String RECORD_INTO = System.getProperty("moldau.golden.record");
 
-    /// How long what is accepted may take until it is readable; what is not by then never is.
+    /// How long to wait for accepted records to become readable. A record that takes longer counts
+    /// as unreadable.
     private static final Duration BECOMES_READABLE = Duration.ofSeconds(4);
 
     private static final Duration POLL = Duration.ofMillis(100);
@@ -66,7 +67,7 @@ class AcksTableIT {
                 playCellsOf(alive, bootstrap);
                 cluster.node(alive).kill();
             }
-            // Real nodes do not stop in order when so few are left.
+            // Kafka brokers cannot complete a controlled shutdown when so few are left.
             cluster.nodes().stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
         }
         if (RECORD_INTO != null) {
@@ -90,7 +91,7 @@ class AcksTableIT {
         return "min" + minIsr;
     }
 
-    /// What a producer that tries once is told.
+    /// Sends one record without retries and returns `ok` or the name of the error.
     private static String answer(String bootstrap, String topic, String acks) {
         var settings =
                 Map.<String, Object>of(
@@ -118,7 +119,8 @@ class AcksTableIT {
         }
     }
 
-    /// How many records each topic gives from its beginning, once they stay the same.
+    /// Returns the number of records that a consumer can read from each topic within
+    /// [#BECOMES_READABLE].
     private static Map<String, Long> readable(String bootstrap) {
         var settings = Map.<String, Object>of("bootstrap.servers", bootstrap);
         var counts = new HashMap<String, Long>();
@@ -155,7 +157,8 @@ class AcksTableIT {
         assertThat(ANSWERS).containsEntry("%s,%s,%s".formatted(alive, minIsr, acks), answer);
     }
 
-    /// Nothing more becomes readable below `min.insync.replicas`; all that was stays so.
+    /// Below `min.insync.replicas`, no new record becomes readable, and earlier records stay
+    /// readable.
     @ParameterizedTest(name = "{0} alive, {1}: {2} records")
     @CsvFileSource(resources = "/cluster/acks-readable.csv", numLinesToSkip = 1)
     void aConsumerReadsWhatItReadsFromKafka(int alive, String topic, long count) {

@@ -30,10 +30,10 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/// Three nodes of which any does what an operator wants, and shows at once what was done through
-/// another.
+/// Checks that each of three nodes handles every admin request, and immediately reflects changes
+/// made through another node.
 ///
-/// System property: `moldau.anynode.topics` (30).
+/// System property: `moldau.anynode.topics` (default 30).
 class AnyNodeIT {
     private static final int NODES = 3;
     private static final int TOPICS = Integer.getInteger("moldau.anynode.topics", 30);
@@ -64,7 +64,7 @@ class AnyNodeIT {
         return Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
     }
 
-    /// No retry hides an UNKNOWN_TOPIC_OR_PARTITION: each producer asks one node, once.
+    /// The producer has `retries=0`, so that no retry hides an UNKNOWN_TOPIC_OR_PARTITION error.
     private static void producesThroughOtherNodesAsSoonAsATopicIsCreated(
             ClusterProcess cluster, List<Admin> admins) {
         for (int i = 0; i < TOPICS; i++) {
@@ -75,7 +75,7 @@ class AnyNodeIT {
                             .all());
             for (var admin : admins) {
                 assertThat(get(admin.describeTopics(List.of(name)).allTopicNames()).get(name))
-                        .as("%s as every node shows it", name)
+                        .as("%s as described by each node", name)
                         .satisfies(topic ->
                                 assertThat(topic.partitions())
                                         .allMatch(partition -> partition.leader() != null));
@@ -109,7 +109,7 @@ class AnyNodeIT {
                                         partition,
                                         Optional.of(new NewPartitionReassignment(target))))
                         .all());
-        await("the move ends")
+        await("the reassignment completes")
                 .atMost(SETTLES)
                 .until(() ->
                         get(admins.get(2).listPartitionReassignments().reassignments()).isEmpty());
@@ -123,12 +123,12 @@ class AnyNodeIT {
                                         partition,
                                         Optional.of(new NewPartitionReassignment(widened))))
                         .all());
-        await("it is back")
+        await("the reassignment to the original replicas completes")
                 .atMost(SETTLES)
                 .until(() ->
                         get(admins.get(0).listPartitionReassignments().reassignments()).isEmpty());
         get(admins.get(0).electLeaders(ElectionType.PREFERRED, null).partitions());
-        await("the preferred replica leads")
+        await("the preferred replica is the leader")
                 .atMost(SETTLES)
                 .until(() -> leader(admins.get(1), partition) == before.getFirst());
     }
@@ -153,7 +153,7 @@ class AnyNodeIT {
                 .id();
     }
 
-    /// Groups are spread over the nodes, and each is known to one of them.
+    /// Groups are spread over all nodes, and only its coordinator lists a group.
     private static void listsEachGroupOnce(List<Admin> admins) {
         var coordinators = new HashSet<Integer>();
         for (int i = 0; i < GROUPS; i++) {

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Processes become a cluster, and a cluster takes in processes: nobody formats, elects or
-/// registers anything.
+/// Nodes bootstrap a cluster or join an existing one, with no manual step to format, elect or
+/// register.
 class BootstrapIT {
     private static final int OTHER_CLUSTER = 6;
     private static final int PARTITIONS = 3;
@@ -45,7 +45,7 @@ class BootstrapIT {
         });
     }
 
-    /// Nodes that know of each other by the ports drawn here.
+    /// Allocates the inter-node ports of a set of nodes and builds their launch configurations.
     private static final class Plan {
         private final String name;
         private final List<Integer> ports;
@@ -81,8 +81,8 @@ class BootstrapIT {
         return broker;
     }
 
-    /// Three nodes that name each other, started one after the other, or all at once: no node waits
-    /// to serve before the next one is started.
+    /// Starts three nodes that list each other, one at a time or all at once. The test does not
+    /// wait for a node to serve before it starts the next.
     @ParameterizedTest
     @ValueSource(strings = {"1 2 3", "3 1 2", "123"})
     void threeNodesFoundAClusterInAnyOrder(String order) {
@@ -115,9 +115,9 @@ class BootstrapIT {
         }
     }
 
-    /// So that the next one is started when this one is up and looks for it; the last one serves.
+    /// Waits until the node is discovering its peers or, if it is the last one, serving.
     private static void awaitLog(BrokerProcess broker) {
-        await("node that looks for others")
+        await("the node starts peer discovery")
                 .atMost(SETTLES)
                 .until(() ->
                         broker.logText().contains("waiting for the cluster")
@@ -128,7 +128,8 @@ class BootstrapIT {
         return ClusterView.get(view.admin().describeMetadataQuorum().quorumInfo());
     }
 
-    /// What is produced through one node is there at the others, on three replicas.
+    /// Asserts that records produced through one node reach three replicas and are readable through
+    /// another node.
     private static void worksAcross(ClusterView view, List<BrokerProcess> nodes) {
         Topics.create(nodes.get(1).bootstrap(), new NewTopic("orders", PARTITIONS, (short) 3));
         try (var producers = new Producers(nodes.get(2).bootstrap(), "orders", PARTITIONS)) {
@@ -263,12 +264,13 @@ class BootstrapIT {
     }
 
     private static void awaitReopened(BrokerProcess broker) {
-        await("a first line of log")
+        await("the node is running and has a log file")
                 .atMost(SETTLES)
                 .until(() -> Files.exists(broker.log()) && broker.isAlive());
     }
 
-    /// `kill -9` of all, as a power cut is: they find each other again, whoever comes first.
+    /// Kills all nodes with `kill -9`, as in a power failure. They must form the cluster again
+    /// regardless of the start order.
     @Test
     void aClusterComesBackAfterAllItsNodesWereKilled() throws Exception {
         // given

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The certificate of all nodes is replaced again and again while clients are at work, who prove
-/// every few seconds anew who they are.
+/// Repeatedly rotates the certificate of all nodes under load, while the clients re-authenticate
+/// every few seconds.
 ///
-/// System property: `moldau.certificates.minutes` (0.3).
+/// System property: `moldau.certificates.minutes` (default 0.3).
 @ExtendWith(LatinDigits.class)
 class CertificateChangesIT {
     private static final double MINUTES =
@@ -100,7 +100,7 @@ class CertificateChangesIT {
         }
     }
 
-    /// As tools do it that care, and as `cp` does it.
+    /// Replaces the file either by an atomic rename or in place, as `cp` does.
     private void replace(String certificate, boolean atOnce) throws IOException {
         var file = folder.resolve("node.pem");
         if (atOnce) {

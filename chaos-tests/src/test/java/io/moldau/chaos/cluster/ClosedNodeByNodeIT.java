@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster of the released version, which everybody may use, is upgraded and closed in the steps
-/// of `docs/security.md`, node by node, while clients are at work.
+/// Upgrades an unsecured cluster of the released version under load, then enables encryption,
+/// authentication and ACLs with rolling restarts, following `docs/security.md`.
 @Timeout(300)
 @ExtendWith(LatinDigits.class)
 class ClosedNodeByNodeIT {
@@ -159,7 +159,7 @@ class ClosedNodeByNodeIT {
         admin.createAcls(List.of(rule)).all().get();
     }
 
-    /// Those who come by one listener: a producer, and a member of the group.
+    /// A producer and a group member that connect through one listener.
     private static final class Clients implements AutoCloseable {
         private final String address;
         private final Map<String, Object> login;
@@ -182,7 +182,7 @@ class ClosedNodeByNodeIT {
         private void awaitProgress() {
             long now = System.nanoTime();
             long commits = group.commitCount();
-            await("progress of every partition")
+            await("progress on every partition")
                     .atMost(Duration.ofMinutes(1))
                     .until(() ->
                             producers.allAcknowledgedSince(now) && group.commitCount() > commits);

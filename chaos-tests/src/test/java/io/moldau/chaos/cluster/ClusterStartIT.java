@@ -21,10 +21,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// From nothing to the first record that three replicas have, as a client waits for it.
+/// Measures the time, as a client sees it, from starting an empty cluster to the first record
+/// acknowledged by three replicas.
 ///
-/// System properties: `moldau.start.rounds` (1), `moldau.start.ms.max` (6000, for the median of the
-/// rounds; what is promised, 3000 on an idle machine, is a matter of the processor too).
+/// System properties: `moldau.start.rounds` (default 1) and `moldau.start.ms.max` (6000), the limit
+/// for the median. The documented target of 3000 ms assumes an idle machine and also depends on the
+/// CPU.
 class ClusterStartIT {
     private static final int ROUNDS = Integer.getInteger("moldau.start.rounds", 1);
     private static final long MS_MAX = Long.getLong("moldau.start.ms.max", 6_000);
@@ -61,7 +63,7 @@ class ClusterStartIT {
 
     private static void judge(String what, List<Long> tookMs) {
         var sorted = tookMs.stream().sorted().toList();
-        System.out.printf("%s: first record acknowledged after ms %s%n", what, sorted);
+        System.out.printf("%s: time to the first acknowledged record in ms: %s%n", what, sorted);
         assertThat(sorted.get(sorted.size() / 2))
                 .as("median of %s", sorted)
                 .isLessThan(Math.round(MS_MAX * Acceptance.machineBusyness()));
@@ -82,7 +84,7 @@ class ClusterStartIT {
                 var producer =
                         new KafkaProducer<>(
                                 impatient, new StringSerializer(), new StringSerializer())) {
-            await("a topic of three replicas")
+            await("a topic with three replicas")
                     .atMost(Duration.ofMinutes(1))
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(10))
@@ -92,7 +94,7 @@ class ClusterStartIT {
         }
     }
 
-    /// Not while fewer than three nodes are known.
+    /// Tries to create the topic, which fails while fewer than three nodes are registered.
     private static boolean isCreated(Admin admin) throws InterruptedException {
         try {
             var topic = new NewTopic(TOPIC, 1, (short) NODES);

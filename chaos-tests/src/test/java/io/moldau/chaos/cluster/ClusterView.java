@@ -17,7 +17,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/// A cluster as an operator's admin client sees it.
+/// Queries a cluster through the admin client and waits for changes in its state.
 public final class ClusterView implements AutoCloseable {
     private static final Duration SETTLES = Duration.ofMinutes(1);
     private static final String FEATURE = "moldau.version";
@@ -28,7 +28,7 @@ public final class ClusterView implements AutoCloseable {
         this(bootstrap, Map.of());
     }
 
-    /// @param login what this client needs to be let in
+    /// @param login the client's security settings
     public ClusterView(String bootstrap, Map<String, Object> login) {
         var settings = new HashMap<>(login);
         settings.put("bootstrap.servers", bootstrap);
@@ -41,13 +41,13 @@ public final class ClusterView implements AutoCloseable {
         return admin;
     }
 
-    /// Creates a topic and waits until all its replicas are in sync.
+    /// Creates a topic and waits until all its replicas are in the ISR.
     public void create(NewTopic topic) {
         get(admin.createTopics(List.of(topic)).all());
         awaitFullIsr(topic.name());
     }
 
-    /// As `moldau cluster upgrade finalize` does.
+    /// Finalizes the highest supported feature level, like `moldau cluster upgrade finalize`.
     void finishUpgrade() {
         var known = get(admin.describeFeatures().featureMetadata()).supportedFeatures();
         var update = new FeatureUpdate(known.get(FEATURE).maxVersion(), UpgradeType.UPGRADE);
@@ -62,7 +62,7 @@ public final class ClusterView implements AutoCloseable {
         return get(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic);
     }
 
-    /// Id of the partition's leader, -1 while it has none.
+    /// Returns the ID of the partition's leader, or -1 if it has none.
     public int leader(String topic, int partition) {
         var leader = partitions(topic).get(partition).leader();
         return leader == null || leader.isEmpty() ? -1 : leader.id();
@@ -76,18 +76,18 @@ public final class ClusterView implements AutoCloseable {
         return nodes.stream().map(Node::id).sorted().toList();
     }
 
-    /// Id of the node that leads the metadata quorum.
+    /// Returns the ID of the metadata quorum's leader.
     public int controller() {
         return get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
     }
 
-    /// Id of the node that coordinates the group.
+    /// Returns the ID of the group's coordinator.
     public int coordinator(String group) {
         var described = get(admin.describeConsumerGroups(List.of(group)).all());
         return described.get(group).coordinator().id();
     }
 
-    /// Waits until every partition has all its replicas in sync.
+    /// Waits until every partition has a leader and all its replicas are in the ISR.
     public void awaitFullIsr(String topic) {
         await("full ISR of " + topic)
                 .atMost(SETTLES)
@@ -100,7 +100,7 @@ public final class ClusterView implements AutoCloseable {
                                                 && p.isr().size() == p.replicas().size()));
     }
 
-    /// Waits until every partition has exactly so many replicas in sync.
+    /// Waits until the ISR of every partition has exactly `size` replicas.
     public void awaitIsr(String topic, int size) {
         await("ISR of " + size + " for " + topic)
                 .atMost(SETTLES)
@@ -109,7 +109,7 @@ public final class ClusterView implements AutoCloseable {
                 .until(() -> partitions(topic).stream().allMatch(p -> p.isr().size() == size));
     }
 
-    /// Waits until the partition's leader is `nodeId`, -1 for none.
+    /// Waits until the partition's leader is `nodeId`; -1 means no leader.
     public void awaitLeader(String topic, int partition, int nodeId) {
         await("leader %s of %s-%s".formatted(nodeId, topic, partition))
                 .atMost(SETTLES)
@@ -118,7 +118,7 @@ public final class ClusterView implements AutoCloseable {
                 .until(() -> leader(topic, partition) == nodeId);
     }
 
-    /// Waits until the cluster counts so many nodes that live.
+    /// Waits until the cluster has exactly `count` live nodes.
     public void awaitNodes(int count) {
         await(count + " nodes")
                 .atMost(SETTLES)

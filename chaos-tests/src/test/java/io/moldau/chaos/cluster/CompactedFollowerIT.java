@@ -19,7 +19,8 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/// A follower that was away while its leader compacted what it lacks.
+/// Tests a follower that was offline while its leader compacted records that it had not yet
+/// replicated.
 class CompactedFollowerIT {
     private static final String TOPIC = "balances";
     private static final int KEYS = 1_000;

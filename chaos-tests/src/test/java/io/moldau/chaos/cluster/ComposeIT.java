@@ -19,8 +19,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 
-/// The compose file's three nodes without containers: the same environment, each with its own
-/// folder and its own loopback address in place of its host name.
+/// Runs the three nodes of the Compose file without containers. Each has the same environment, its
+/// own directory, and a loopback address instead of its host name.
 class ComposeIT {
     private static final Pattern SERVICE = Pattern.compile("^  (kafka\\d):$");
     private static final Pattern VARIABLE = Pattern.compile("^      ([A-Z_]+): (.*)$");
@@ -45,7 +45,7 @@ class ComposeIT {
             assertThat(addresses(outside)).containsExactlyInAnyOrder(outside.split(","));
             assertThat(addresses(inside)).containsExactlyInAnyOrder(inside.split(","));
             assertThat(addresses(inside)).allMatch(address -> !address.startsWith("127.0.0.1:"));
-            // That each stops in time is a part of the promise.
+            // Also verifies that each node shuts down in time.
             brokers.forEach(BrokerProcess::close);
         } finally {
             brokers.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
@@ -80,7 +80,7 @@ class ComposeIT {
         return String.join(",", all);
     }
 
-    /// What a client is told that asks by one listener.
+    /// Returns the addresses that are advertised to a client of one listener.
     private static List<String> addresses(String bootstrap) throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
             return admin.describeCluster().nodes().get().stream().map(ComposeIT::address).toList();
@@ -91,8 +91,8 @@ class ComposeIT {
         return node.host() + ":" + node.port();
     }
 
-    /// The services' environments, with loopback addresses for names and free ports for the fixed
-    /// ones.
+    /// Returns each service's environment, with host names replaced by loopback addresses and fixed
+    /// ports by free ones.
     private static Map<String, Map<String, String>> services() throws IOException {
         var file = Acceptance.checkout().resolve("deploy/container/compose.yaml");
         var services = new LinkedHashMap<String, Map<String, String>>();

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three nodes as containers run them: with underscores in their host names, mutual TLS from
-/// Kafka's settings, and the probes and the preStop hook of the StatefulSet.
+/// Runs three nodes with a container-style configuration: underscores in host names, mutual TLS
+/// from Kafka's settings, and the StatefulSet's probes and preStop hook.
 @Timeout(400)
 class DeployedNodesIT {
     private static final int NODES = 3;
@@ -127,7 +127,7 @@ class DeployedNodesIT {
     void theyFormAClusterAndStopOnlyWhenItIsSafe() throws Exception {
         prepare();
 
-        // A node that waits for the others lives, is not ready, and may stop at once.
+        // A node that is waiting for its peers is live but not ready, and may stop immediately.
         nodes.getFirst().launch();
         awaitStatus(0, "/livez", 200);
         assertThat(status(0, "/readyz")).isEqualTo(503);
@@ -146,7 +146,7 @@ class DeployedNodesIT {
         var output = tool.inputReader().lines().toList();
         assertThat(tool.waitFor()).as(output.toString()).isZero();
 
-        // While one node is down, the hook holds the next one.
+        // While one node is down, the hook blocks the shutdown of the next.
         assertThat(nodes.get(2).stop()).isZero();
         awaitStatus(1, "/safe-to-stop", 503);
         var hook = preStop(1);
@@ -156,7 +156,7 @@ class DeployedNodesIT {
         assertThat(hook.exitValue()).isZero();
         assertThat(status(1, "/safe-to-stop")).isEqualTo(200);
 
-        // A certificate is still verified against a name with an underscore.
+        // Host name verification also applies to names with an underscore.
         var misnamed =
                 BrokerProcess.of(
                         Launch.bare(
@@ -180,7 +180,7 @@ class DeployedNodesIT {
                         assertThat(misnamed.logText()).contains("names [kafka_0], not other_1"));
     }
 
-    /// The command of the manifest's preStop hook, with this node's admin port.
+    /// Starts the manifest's preStop command against the node's admin port.
     private Process preStop(int index) throws IOException {
         var manifest =
                 Files.readString(Acceptance.checkout().resolve("deploy/kubernetes/moldau.yaml"));

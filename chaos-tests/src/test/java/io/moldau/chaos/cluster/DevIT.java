@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `moldau dev`: several nodes as one command in the foreground.
+/// Tests `moldau dev`, which runs several nodes from one foreground command.
 class DevIT {
     private static final int FAILURE = 1;
     private static final int ADDRESS_IN_USE = 4;
@@ -43,7 +43,7 @@ class DevIT {
     }
 
     private void awaitReady() {
-        await("the cluster's welcome")
+        await("the startup banner")
                 .atMost(PATIENCE)
                 .until(() -> text().contains("Ctrl-C stops all of them") || !process.isAlive());
     }

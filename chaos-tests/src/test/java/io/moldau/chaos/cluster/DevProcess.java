@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/// `moldau dev -n 3` as a process, on ports of its own.
+/// Runs `moldau dev -n 3` as a process on free ports.
 final class DevProcess implements AutoCloseable {
     static final int NODES = 3;
     private static final int PORT_DISTANCE = 100;
@@ -18,7 +18,7 @@ final class DevProcess implements AutoCloseable {
     private final int port;
     private Process process;
 
-    /// @param folder for its data and what it prints
+    /// @param folder the directory for the data and the output
     DevProcess(Path folder) {
         this.folder = folder;
         int candidate = Acceptance.freePort();
@@ -60,7 +60,7 @@ final class DevProcess implements AutoCloseable {
         return folder.resolve("output.txt");
     }
 
-    /// What it has printed.
+    /// Returns the output so far.
     String text() {
         try {
             return Files.readString(output());
@@ -69,7 +69,7 @@ final class DevProcess implements AutoCloseable {
         }
     }
 
-    /// The first node's.
+    /// Returns the client port of the first node.
     int port() {
         return port;
     }

@@ -10,16 +10,17 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Nodes that end while producers send and a group commits: three nodes, three replicas.
+/// Fails nodes of a three-node cluster with replication factor 3 while producers send and a group
+/// commits offsets.
 ///
-/// System property: `moldau.failover.rounds` (1), of each way to end.
+/// System property: `moldau.failover.rounds` (default 1); each round injects every fault once.
 class FailoverIT {
     private static final int ROUNDS = Integer.getInteger("moldau.failover.rounds", 1);
     private static final int PARTITIONS = 6;
     private static final int PRODUCERS = 3;
     private static final Duration RECOVERS = Duration.ofMinutes(1);
 
-    /// Who is hit, and how.
+    /// A fault, and whether it targets the controller.
     private enum Blow {
         KILL_LEADER(false),
         KILL_CONTROLLER(true),
@@ -65,7 +66,7 @@ class FailoverIT {
                 producers.start(PRODUCERS);
                 for (int round = 1; round <= ROUNDS; round++) {
                     for (var blow : Blow.values()) {
-                        strike(blow, cluster, producers, group);
+                        injectAndRecover(blow, cluster, producers, group);
                     }
                 }
             }
@@ -73,8 +74,7 @@ class FailoverIT {
         }
     }
 
-    private static void strike(
-            Blow blow, LedgerCluster cluster, Producers producers, CommittingGroup group) {
+    private static void injectAndRecover(Blow blow, LedgerCluster cluster, Producers producers, CommittingGroup group) {
         awaitProgress(producers, group);
         cluster.awaitFullIsr();
         var node = cluster.node(victim(blow, cluster.view()));
@@ -86,7 +86,7 @@ class FailoverIT {
         blow.undo(node);
         cluster.awaitFullIsr();
         System.out.printf(
-                "%s: longest gap %s ms, whole again after %s ms%n",
+                "%s: longest gap %s ms, full ISR after %s ms%n",
                 blow, gap.toMillis(), Duration.ofNanos(System.nanoTime() - begin).toMillis());
     }
 
@@ -105,7 +105,7 @@ class FailoverIT {
     private static void awaitProgress(Producers producers, CommittingGroup group) {
         long now = System.nanoTime();
         long commits = group.commitCount();
-        await("progress of every partition")
+        await("progress on every partition")
                 .atMost(RECOVERS)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() ->

@@ -12,9 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
-/// Four members of a group whose coordinator is killed.
+/// Kills the coordinator of a group with four members.
 ///
-/// System property: `moldau.takeover.rounds` (2).
+/// System property: `moldau.takeover.rounds` (default 2).
 class GroupTakeoverIT {
     private static final int ROUNDS = Integer.getInteger("moldau.takeover.rounds", 2);
     private static final int PARTITIONS = 8;
@@ -58,7 +58,7 @@ class GroupTakeoverIT {
     }
 
     private static void awaitStable(SteadyGroup group) {
-        await("all partitions are owned, in one generation")
+        await("all partitions are assigned in one generation")
                 .atMost(RECOVERS)
                 .until(() ->
                         group.ownedPartitions().size() == PARTITIONS

@@ -7,8 +7,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/// What groups without members have committed, and what the cluster says that they have. So many
-/// groups that each node coordinates some.
+/// Commits offsets for groups without members and fetches them again. There are enough groups that
+/// each node coordinates some.
 final class KeptCommits {
     private static final int GROUPS = 9;
 
@@ -24,8 +24,8 @@ final class KeptCommits {
         this.partitions = partitions;
     }
 
-    /// Each group commits for another part of the partitions than last time: what several versions
-    /// took in lies side by side.
+    /// Commits offsets for half of the partitions, alternating on each call, so that offsets
+    /// written by different versions coexist in each group.
     void commitSome() throws ExecutionException, InterruptedException {
         round++;
         for (int group = 0; group < GROUPS; group++) {

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/// Three nodes that run, and a topic on all of them: three replicas, of which two must have a
-/// record before it is acknowledged.
+/// A running three-node cluster with one topic that has replication factor 3 and
+/// `min.insync.replicas=2`.
 final class LedgerCluster implements AutoCloseable {
     static final String TOPIC = "ledger";
     private static final int NODES = 3;
@@ -35,7 +35,7 @@ final class LedgerCluster implements AutoCloseable {
                 Acceptance.cluster(name, NODES, "group.initial.rebalance.delay.ms=0"), partitions);
     }
 
-    /// @param cluster of three nodes, not running yet
+    /// @param cluster a three-node cluster that has not been started
     static LedgerCluster start(ClusterProcess cluster, int partitions) {
         var ledger = new LedgerCluster(cluster, new ClusterView(cluster.bootstrap()), partitions);
         try {
@@ -64,7 +64,7 @@ final class LedgerCluster implements AutoCloseable {
         return cluster.nodes().size();
     }
 
-    /// @param id from 1
+    /// @param id the node ID, starting at 1
     BrokerProcess node(int id) {
         return cluster.node(id);
     }
@@ -77,7 +77,8 @@ final class LedgerCluster implements AutoCloseable {
         view.awaitFullIsr(TOPIC);
     }
 
-    /// Compares what the producers were promised with what is there; they must have ended.
+    /// Checks the topic's contents against the producers' acknowledgements. The producers must be
+    /// closed.
     void judge(Producers producers) {
         assertThat(producers.failures()).isEmpty();
         var history = new ArrayList<>(producers.history());

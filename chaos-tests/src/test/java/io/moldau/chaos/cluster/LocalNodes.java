@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Three nodes in this process, whose settings change from start to start. Each listener keeps its
-/// ports.
+/// Three in-process nodes that can be restarted with different settings. Each listener keeps its
+/// ports across restarts.
 final class LocalNodes implements AutoCloseable {
     static final int COUNT = 3;
 
@@ -29,7 +29,7 @@ final class LocalNodes implements AutoCloseable {
     private final BrokerNode[] nodes = new BrokerNode[COUNT];
     private final List<BrokerProcess> released = new ArrayList<>();
 
-    /// @param users created at the first start
+    /// @param users the users to create at the first start
     LocalNodes(Path folder, UserImage... users) {
         this.users = List.of(users);
         this.folder = folder;
@@ -39,12 +39,12 @@ final class LocalNodes implements AutoCloseable {
         return Stream.generate(FreePorts::next).limit(COUNT).toList();
     }
 
-    /// The ports of one listener, node by node.
+    /// Returns the ports of one listener, in node order.
     List<Integer> ports(String listener) {
         return ports.computeIfAbsent(listener, _ -> freePorts());
     }
 
-    /// Where a node hears the others.
+    /// Returns the node's inter-node port.
     int clusterPort(int index) {
         return clusterPorts.get(index);
     }
@@ -57,7 +57,7 @@ final class LocalNodes implements AutoCloseable {
         return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
-    /// Starts all at once, as they need each other.
+    /// Starts all nodes concurrently, because each waits for the others.
     void start(List<String> listeners, Map<String, String> settings) {
         listeners.forEach(this::ports);
         var starts = new ArrayList<CompletableFuture<Void>>();
@@ -70,10 +70,11 @@ final class LocalNodes implements AutoCloseable {
         starts.forEach(CompletableFuture::join);
     }
 
-    /// Starts all in processes of their own, each until its first restart.
+    /// Starts each node as a separate process of another version. Its first restart replaces it
+    /// with an in-process node.
     ///
-    /// @param executable of another version
-    /// @param listener the only one, for everybody
+    /// @param executable the other version's executable
+    /// @param listener the name of the only listener, which is unsecured
     void startReleased(Path executable, String listener) {
         for (int i = 0; i < COUNT; i++) {
             var launch =
@@ -112,9 +113,9 @@ final class LocalNodes implements AutoCloseable {
                         () -> {});
     }
 
-    /// Gives one node after the other new settings.
+    /// Performs a rolling restart with new settings.
     ///
-    /// @param settle returns when the next node may stop
+    /// @param settle blocks until the next node may be stopped
     void restart(List<String> listeners, Map<String, String> settings, Runnable settle) {
         for (int i = 0; i < COUNT; i++) {
             stop(i);

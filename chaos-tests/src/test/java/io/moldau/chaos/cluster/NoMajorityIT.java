@@ -18,7 +18,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/// Two nodes of three have ended: the third can change nothing, and serves what it leads.
+/// With two of three nodes down, the third cannot change metadata but still serves the partitions
+/// that it leads.
 class NoMajorityIT {
     private static final String HERE = "here";
     private static final Duration POLL = Duration.ofMillis(200);
@@ -44,7 +45,7 @@ class NoMajorityIT {
                     alone.poll(POLL).forEach(record -> read.add(record.value()));
                 }
 
-                // then: whatever the first poll meets, it is nothing to give up for
+                // then: the errors that the first poll encounters are all retriable
                 member.subscribe(List.of(HERE, "to-be-created"));
                 assertThat(member.poll(POLL)).isEmpty();
                 cluster.node(2).start();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// `moldau nodes`, on four nodes of which three vote.
+/// Tests `moldau nodes` on a cluster of three voters and one observer.
 class NodesIT {
     private static final int NODES = 4;
     private static final String TOPIC = "orders";
@@ -33,7 +33,7 @@ class NodesIT {
     private ClusterView view;
     private int records;
 
-    /// A topic on nodes 1, 2 and 3.
+    /// Starts the cluster and fills a topic on nodes 1, 2 and 3.
     @BeforeEach
     void startFour() {
         cluster = Acceptance.startCluster("nodes", NODES);
@@ -81,7 +81,7 @@ class NodesIT {
         return Command.run(line.toArray(String[]::new));
     }
 
-    /// The rows of `moldau nodes list`: node, and all that it says.
+    /// Returns the columns of each row of `moldau nodes list`, keyed by node ID.
     private Map<Integer, List<String>> list() {
         var listed = nodes("list");
         assertThat(listed.exitStatus()).as(listed.output()).isZero();
@@ -156,7 +156,7 @@ class NodesIT {
         assertThat(again.exitStatus()).isOne();
     }
 
-    /// As on Kafka, but that the node's own settings need no listener for controllers.
+    /// Works as on Kafka, except that the node's own configuration needs no controller listener.
     @Test
     void kafkasOwnToolChangesWhoVotes() throws Exception {
         // given
@@ -215,7 +215,8 @@ class NodesIT {
         assertThat(voters()).hasSize(3).doesNotContain(listener);
     }
 
-    /// The cluster keeps three voters, but not against an operator's word.
+    /// The controller maintains three voters, but does not promote a node that an operator removed
+    /// from the voter set.
     @Test
     void aNodeWhoseVoteWasTakenIsNotMadeAVoterAgain() {
         // given
@@ -230,7 +231,7 @@ class NodesIT {
         removeVoter(listener);
 
         // then
-        await("two voters, for longer than the controller takes to find a third")
+        await("two voters for longer than the controller takes to promote a third")
                 .atMost(SETTLES)
                 .during(Duration.ofSeconds(3))
                 .until(() -> voters().equals(two));

@@ -30,8 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster of 45460381 with users and no `cluster.secret` is upgraded node by node, and then its
-/// port between nodes is closed as `docs/security.md` describes, while a client produces.
+/// Performs a rolling upgrade of a cluster that runs commit 45460381 with users and no
+/// `cluster.secret`, then secures its inter-node port as `docs/security.md` describes. A client
+/// produces throughout.
 @Timeout(600)
 class PortBetweenNodesIT {
     private static final int NODES = 3;
@@ -64,7 +65,7 @@ class PortBetweenNodesIT {
         nodes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
     }
 
-    /// The first node's port between nodes is bound to every interface.
+    /// Writes a node's configuration. The first node binds its inter-node port to all interfaces.
     private Path configure(int index, String more) throws IOException {
         var own = ports.get(index);
         var text =
@@ -98,7 +99,8 @@ class PortBetweenNodesIT {
 
     @Test
     void anOpenClusterWithUsersUpgradesAndThenClosesThePort() throws Exception {
-        // given: the first node has no inter-broker settings; the release ignores the others'
+        // given: the first node has no inter-broker settings; the released version ignores those of
+        // the other nodes
         authority = new Authority(folder.resolve("certificates"));
         Files.writeString(folder.resolve("node.pem"), authority.issue());
         var version = ReleasedVersion.beside("open-port", Release.WITH_USERS);

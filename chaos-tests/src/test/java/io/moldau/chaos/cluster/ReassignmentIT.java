@@ -29,18 +29,18 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
-/// Two topics move from three nodes to two others with Kafka's own tool and a throttle, one with
-/// much in it, one under load.
+/// Reassigns two topics from three nodes to two others with `kafka-reassign-partitions` and a
+/// replication throttle. One topic is large and the other is under load.
 ///
-/// System properties: `moldau.reassign.mb` (64) in the large topic, `moldau.reassign.throttle.mb`
-/// (6) a second that each node may send, and take.
+/// System properties: `moldau.reassign.mb` (default 64), the size of the large topic;
+/// `moldau.reassign.throttle.mb` (6), the MB per second that each node may send and receive.
 class ReassignmentIT {
     private static final long MB = 1024 * 1024;
     private static final long BYTES = Long.getLong("moldau.reassign.mb", 64) * MB;
     private static final long THROTTLE = Long.getLong("moldau.reassign.throttle.mb", 6) * MB;
 
-    /// Of the throttle: a fifth, and what a burst of a second at each of three senders makes of a
-    /// short move.
+    /// The allowed deviation from the throttle: 20%, plus the effect on a short reassignment of an
+    /// initial one-second burst from each of the three leaders.
     private static final double TOLERANCE = 0.2 + 3.0 * THROTTLE / BYTES;
 
     private static final int PARTITIONS = 6;
@@ -78,7 +78,7 @@ class ReassignmentIT {
                 awaitProgress(producers, group);
 
                 // then
-                System.out.printf("moved %s MB, bytes/s %s%n", BYTES / MB, rates);
+                System.out.printf("reassigned %s MB, bytes/s per node: %s%n", BYTES / MB, rates);
                 assertThat(verified)
                         .contains(
                                 "Clearing broker-level throttles", "Clearing topic-level throttles")
@@ -142,14 +142,14 @@ class ReassignmentIT {
     private static void awaitProgress(Producers producers, CommittingGroup group) {
         long now = System.nanoTime();
         long commits = group.commitCount();
-        await("progress of every partition")
+        await("progress on every partition")
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> producers.allAcknowledgedSince(now) && group.commitCount() > commits);
     }
 
-    /// Waits for the end of the moves. Gives how fast each target took the large topic, from a
-    /// quarter of it on, as a second's worth may pass at once in the beginning, and almost to its
-    /// end.
+    /// Waits for the reassignments to complete and returns the rate at which each target node
+    /// replicated the large topic. The rate is measured from 1/4 to 15/16 of the topic, to exclude
+    /// the initial one-second burst and the end.
     private static Map<Integer, Double> ratesUntilMoved(ClusterView view) {
         var firsts = new HashMap<Integer, Sample>();
         var lasts = new HashMap<Integer, Sample>();
@@ -201,7 +201,7 @@ class ReassignmentIT {
         return sizes;
     }
 
-    /// Every setting that bounds replication, of topics and nodes.
+    /// Returns all dynamic replication throttle settings of the topics and nodes.
     private static List<String> throttles(ClusterView view) {
         var resources =
                 Stream.concat(

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/// Every node stopped and started again, one after the other, each when `/safe-to-stop` allows it.
+/// Restarts the nodes one at a time, each when `/safe-to-stop` allows it.
 class RollingRestartIT {
     private static final int PARTITIONS = 6;
     private static final int MEMBERS = 2;
@@ -69,7 +69,7 @@ class RollingRestartIT {
 
     private static void restart(
             LedgerCluster cluster, int id, Producers producers, SteadyGroup group) {
-        await("node " + id + " may be stopped")
+        await("node " + id + " is safe to stop")
                 .atMost(RECOVERS)
                 .until(() -> status(cluster.adminUri(id).resolve("/safe-to-stop")) == 200);
         producers.forgetGaps();
@@ -90,7 +90,7 @@ class RollingRestartIT {
     }
 
     private static void awaitStable(SteadyGroup group) {
-        await("all partitions are owned, in one generation of all members")
+        await("all partitions are assigned and all members are in one generation")
                 .atMost(RECOVERS)
                 .until(() ->
                         group.ownedPartitions().size() == PARTITIONS
@@ -101,7 +101,7 @@ class RollingRestartIT {
     private static void awaitProgress(Producers producers, SteadyGroup group) {
         long now = System.nanoTime();
         long commits = group.commitCount();
-        await("progress of every partition")
+        await("progress on every partition")
                 .atMost(RECOVERS)
                 .until(() ->
                         producers.allAcknowledgedSince(now)

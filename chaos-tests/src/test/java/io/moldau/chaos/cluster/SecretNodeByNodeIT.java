@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster that serves without a secret gets one, while clients write.
+/// Adds a `cluster.secret` to a running cluster with two rolling restarts while clients produce.
 @Timeout(180)
 class SecretNodeByNodeIT {
     private static final List<String> OPEN = List.of("PLAINTEXT");

@@ -39,8 +39,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whoever does not belong to it knocks at the ports of a cluster, some thousand times. He is
-/// refused, the log has a line for each reason, and nobody else notices.
+/// Opens several thousand connections that cannot authenticate to the ports of a test cluster. All
+/// must be rejected, the log must have a line for each reason, and other clients must be
+/// unaffected.
 @Timeout(300)
 @ExtendWith(LatinDigits.class)
 class StrangersIT {
@@ -50,22 +51,22 @@ class StrangersIT {
     private static final long MEMORY_BYTES_MAX = 400L << 20;
     private static final String TOPIC = "orders";
 
-    /// What a client of Kafka that speaks no TLS says first: ApiVersions.
+    /// The first request of a plaintext Kafka client: ApiVersions.
     private static final byte[] IN_THE_CLEAR = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 7, -1, -1};
 
-    /// A greeting of TLS that announces 16 MB.
+    /// A TLS ClientHello that declares a length of 16 MB.
     private static final byte[] OVERSIZED = {22, 3, 1, 64, 0, 1, -1, -1, -1, 3, 3};
 
     private static final byte[] HALF = {22, 3, 1};
 
-    /// The beginning of a proof of `cluster.secret`.
+    /// The first bytes of a `cluster.secret` handshake.
     private static final byte[] HALF_A_PROOF = {'M', 'L', 'D', 'S', 1, 0};
 
-    /// The same, and a wrong one to its end.
+    /// A complete `cluster.secret` handshake with a wrong HMAC.
     private static final byte[] WRONG_PROOF =
             Arrays.copyOf(new byte[] {'M', 'L', 'D', 'S', 1}, 5 + 32 + 32);
 
-    /// Who tells of a connection, and what is wrong with it.
+    /// Matches a warning about a connection and captures the logger and the reason.
     private static final Pattern LINE =
             Pattern.compile(
                     ".* WARN +(peer|broker\\.net) +(?:.* reason=)?\"?(.+?)\"?(?: (?:leftOut|address)=.*)?");
@@ -74,7 +75,7 @@ class StrangersIT {
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
     private final PrintStream stderr = System.err;
 
-    /// What a stranger does at a port until he is hung up on.
+    /// One connection attempt, which returns when the node closes the connection.
     private interface Knock {
         void at(int port) throws IOException;
     }
@@ -179,7 +180,10 @@ class StrangersIT {
         }
     }
 
-    /// @return how many minutes have begun meanwhile
+    /// Makes the connection attempts while a producer runs, and checks the producer's latency and
+    /// the process's memory and file descriptors.
+    ///
+    /// @return the elapsed time in minutes, rounded up
     private static long whileOthersWork(
             String address, Map<String, Object> login, Callable<Strangers> coming)
             throws Exception {
@@ -206,7 +210,8 @@ class StrangersIT {
         return 1 + Duration.ofNanos(System.nanoTime() - began).toMinutes();
     }
 
-    /// The log has these lines and no others, each once in a minute at the most.
+    /// Asserts that the log has these warnings and no others, at a rate of at most one of each per
+    /// minute.
     private void assertTold(long minutes, String... lines) {
         var told =
                 log.toString(StandardCharsets.UTF_8)
@@ -223,7 +228,7 @@ class StrangersIT {
             try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.getOutputStream().write(words);
                 socket.getOutputStream().write(new byte[more]);
-                awaitEnd(socket);
+                awaitClose(socket);
             }
         };
     }
@@ -233,17 +238,17 @@ class StrangersIT {
             try (var socket =
                     (SSLSocket) sockets.getSocketFactory().createSocket("127.0.0.1", port)) {
                 socket.startHandshake();
-                awaitEnd(socket);
+                awaitClose(socket);
             }
         };
     }
 
-    private static void awaitEnd(Socket socket) throws IOException {
+    private static void awaitClose(Socket socket) throws IOException {
         socket.setSoTimeout(PATIENCE_MS);
         var _ = socket.getInputStream().readAllBytes();
     }
 
-    /// Some hundreds of each kind, all at once but for those that wait for room.
+    /// Runs [#TIMES] attempts of each kind, at most [#AT_ONCE] of them concurrently.
     private static final class Strangers {
         private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         private final Semaphore room = new Semaphore(AT_ONCE);
@@ -253,8 +258,8 @@ class StrangersIT {
             come(port, knock, AT_ONCE);
         }
 
-        /// @param atOnce how many of them, where what they do takes the processor from the nodes,
-        ///   which are in this process too
+        /// @param atOnce the maximum concurrency; low for CPU-intensive attempts, which would
+        ///     starve the nodes in this process
         private void come(int port, Knock knock, int atOnce) {
             int share = AT_ONCE / atOnce;
             for (int i = 0; i < TIMES; i++) {
@@ -265,7 +270,7 @@ class StrangersIT {
                     } catch (SocketTimeoutException e) {
                         leftAlone.incrementAndGet();
                     } catch (IOException _) {
-                        // A reset is a way to hang up, too.
+                        // A connection reset also counts as a rejection.
                     } finally {
                         room.release(share);
                     }

@@ -23,8 +23,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/// All replicas in sync are lost, and one that lacks the newest record is there:
-/// `unclean.leader.election.enable` decides whether it leads.
+/// All in-sync replicas are offline and only a replica without the latest record is available.
+/// `unclean.leader.election.enable` determines whether it becomes the leader.
 class UncleanElectionIT {
     private static final int BEHIND = 3;
     private static final int AHEAD = 2;
@@ -58,7 +58,8 @@ class UncleanElectionIT {
             assertThatThrownBy(() -> send(cluster.bootstrap(), SAFE, "nobody-takes-it"))
                     .hasRootCauseInstanceOf(TimeoutException.class);
 
-            // and when the one that has everything returns, it loses nothing or follows
+            // and when the complete replica returns, it leads the clean topic without loss and
+            // truncates the unclean one
             cluster.node(AHEAD).start();
             view.awaitFullIsr(SAFE);
             view.awaitFullIsr(BOLD);
@@ -68,7 +69,7 @@ class UncleanElectionIT {
         }
     }
 
-    /// An operator who changes the setting while a partition has no leader gets one.
+    /// Enabling the setting while a partition has no leader triggers an election.
     @Test
     void allowingItLaterGivesTheLeaderlessPartitionALeader() throws Exception {
         try (var cluster = Acceptance.startCluster("unclean-later", 3);

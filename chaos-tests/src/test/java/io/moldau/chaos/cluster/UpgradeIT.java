@@ -20,8 +20,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A cluster of a released version is upgraded node by node while clients are at work, taken back,
-/// upgraded again and finalized.
+/// Performs a rolling upgrade from a released version under load, rolls it back, upgrades again and
+/// finalizes.
 class UpgradeIT {
     private static final int PARTITIONS = 6;
     private static final int MEMBERS = 2;
@@ -73,7 +73,7 @@ class UpgradeIT {
                     transactor.start();
                 }
                 awaitProgress(producers, transactor, group);
-                restart(1, cluster); // What it keeps and says has another form now.
+                restart(1, cluster); // Finalization changed the storage and wire formats.
                 awaitProgress(producers, transactor, group);
                 compare(kept, group, cluster);
 
@@ -93,8 +93,8 @@ class UpgradeIT {
         cluster.awaitFullIsr();
     }
 
-    /// What was committed before this step, by whichever version, is there after it; and goes on
-    /// from here.
+    /// Verifies that the offsets committed before this step, by either version, are still present,
+    /// then commits new ones.
     private static void compare(KeptCommits kept, SteadyGroup group, LedgerCluster cluster)
             throws Exception {
         var history = new ArrayList<>(group.promises());
@@ -111,7 +111,7 @@ class UpgradeIT {
         long now = System.nanoTime();
         long commits = group.commitCount();
         int transactions = transactor.committedCount();
-        await("progress of every partition")
+        await("progress on every partition")
                 .atMost(RECOVERS)
                 .until(() ->
                         producers.allAcknowledgedSince(now)

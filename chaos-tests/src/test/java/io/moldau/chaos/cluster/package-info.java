@@ -1,5 +1,4 @@
-/// Clusters of several processes: forming, failing over, rolling, growing.
+/// Tests of multi-process clusters: bootstrap, failover, rolling restarts and expansion.
 ///
-/// What lives here: the tests of what three nodes promise together. What it may touch: `chaos.run`,
-/// `chaos.load`, kafka-clients.
+/// The tests use `chaos.run`, `chaos.load` and kafka-clients.
 package io.moldau.chaos.cluster;

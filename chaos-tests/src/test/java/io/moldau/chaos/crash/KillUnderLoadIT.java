@@ -26,10 +26,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
 
-/// `kill -9` at random moments while producers send and groups commit.
+/// Kills the broker with `kill -9` at random times while producers send and groups commit offsets.
 ///
-/// System properties: `moldau.kill.rounds` (5), `moldau.kill.seed` (by chance, printed),
-/// `moldau.restart.ms.max` (2000, for the median of the rounds).
+/// System properties: `moldau.kill.rounds` (default 5), `moldau.kill.seed` (random; printed),
+/// `moldau.restart.ms.max` (2000), the limit for the median restart time.
 class KillUnderLoadIT {
     private static final int ROUNDS = Integer.getInteger("moldau.kill.rounds", 5);
     private static final long SEED =
@@ -52,7 +52,7 @@ class KillUnderLoadIT {
         assertThat(partitionsIn(launch.home().resolve("data"))).isEqualTo(PARTITIONS);
     }
 
-    /// The partitions are spread over both, each of which has its own checkpoints.
+    /// The partitions are spread over two data directories, each with its own checkpoint files.
     @Test
     void keepsThemInSeveralDataDirectories() throws IOException {
         var launch = Acceptance.launch("kill-two-directories");
@@ -139,7 +139,7 @@ class KillUnderLoadIT {
                                                 i -> groups.get(i).commitCount() > commits.get(i)));
     }
 
-    /// Lets the load run for a while: the moment of the kill is to be any.
+    /// Lets the load run so that the kill happens at a random time.
     private static void pause(int milliseconds) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(milliseconds);
         await().pollInterval(Duration.ofMillis(1)).until(() -> System.nanoTime() >= end);
@@ -151,7 +151,7 @@ class KillUnderLoadIT {
         assertThat(DeliveryChecker.check(history)).isEmpty();
         var sorted = restartsMs.stream().sorted().toList();
         assertThat(sorted.get(sorted.size() / 2))
-                .as("median restart in ms of %s", sorted)
+                .as("median of the restart times in ms %s", sorted)
                 .isLessThan(Math.round(RESTART_MS_MAX * Acceptance.machineBusyness()));
     }
 

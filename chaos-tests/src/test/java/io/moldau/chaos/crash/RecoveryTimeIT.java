@@ -20,12 +20,15 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/// How soon a node that was killed with -9 serves what it has, however much that is.
+/// Measures how soon after `kill -9` a node serves all its partitions, which must not depend on the
+/// amount of data.
 ///
-/// System properties: `moldau.recovery.mb` of real data (64; 51200 for the whole measure, which
-/// needs the room on the disk), `moldau.recovery.partitions` (4; 50), `moldau.recovery.segment.mb`
-/// (8; 1024 is what a topic has that says nothing), `moldau.recovery.ms.max` (10000, more while
-/// others use the machine).
+/// System properties, with the default and the value for the full measurement:
+///
+/// - `moldau.recovery.mb`: 64; 51200, which needs that much free disk space
+/// - `moldau.recovery.partitions`: 4; 50
+/// - `moldau.recovery.segment.mb`: 8; 1024, the default segment size
+/// - `moldau.recovery.ms.max`: 10000; scaled up when the machine is busy
 class RecoveryTimeIT {
     private static final long BYTES = Long.getLong("moldau.recovery.mb", 64) << 20;
     private static final int PARTITIONS = Integer.getInteger("moldau.recovery.partitions", 4);
@@ -53,7 +56,7 @@ class RecoveryTimeIT {
             }
 
             assertThat(servedMs)
-                    .as("ms until all is served")
+                    .as("ms until all partitions are served")
                     .isLessThanOrEqualTo((long) (MS_MAX * Acceptance.machineBusyness()));
             if (BYTES <= READ_ALL_BYTES_MAX) {
                 assertThat(bulk.read(broker.bootstrap())).isEqualTo(written);
@@ -61,18 +64,19 @@ class RecoveryTimeIT {
         }
     }
 
-    /// From the start of the process until each partition is led and ends where it must.
+    /// Starts the broker and returns the milliseconds until each partition has a leader and the
+    /// expected end offset.
     private static long timedStart(BrokerProcess broker, Bulk.Content written, int kill) {
         long begin = System.nanoTime();
         long answersMs = broker.start().toMillis();
-        await("led again")
+        await("all partitions have their end offsets")
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptions()
                 .until(() -> ends(broker).equals(written.records()));
         long servedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         System.out.printf(
-                "kill %s: answers after %s ms, serves all after %s ms, %s%n",
+                "kill %s: first response after %s ms, all partitions served after %s ms, %s%n",
                 kill, answersMs, servedMs, broker.figures());
         return servedMs;
     }

@@ -1,5 +1,4 @@
-/// Brokers that are killed with -9 while clients work.
+/// Tests that kill a single broker with `kill -9` under load and check its recovery.
 ///
-/// What lives here: the test that kills one broker under load. What it may touch: `chaos.run`,
-/// `chaos.load`, kafka-clients.
+/// The tests use `chaos.run`, `chaos.load` and kafka-clients.
 package io.moldau.chaos.crash;

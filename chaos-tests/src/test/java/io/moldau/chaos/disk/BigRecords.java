@@ -21,8 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// One stock producer with its default patience that fills a partition with large records, each
-/// with its number in front, and remembers where each was acknowledged.
+/// A Java producer with the default delivery timeout that writes large, numbered records to one
+/// partition and tracks the offset at which each was acknowledged.
 final class BigRecords implements AutoCloseable {
     private static final int VALUE_BYTES = 8 * 1024;
 
@@ -35,7 +35,7 @@ final class BigRecords implements AutoCloseable {
     private final long pauseNanos;
     private volatile boolean stopping;
 
-    /// @param perSecond records, at most
+    /// @param perSecond the maximum number of records per second
     BigRecords(String bootstrap, String topic, int perSecond) {
         this.pauseNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
         this.bootstrap = bootstrap;
@@ -91,7 +91,8 @@ final class BigRecords implements AutoCloseable {
         return List.copyOf(failures);
     }
 
-    /// The offsets from `offset` on whose acknowledged record cannot be read, or is another one.
+    /// Returns the offsets, from `offset` on, at which the acknowledged record is missing or
+    /// different.
     List<Long> missing(long offset) {
         var promised = Map.copyOf(numberAt);
         var found = read();
@@ -103,7 +104,7 @@ final class BigRecords implements AutoCloseable {
                 .toList();
     }
 
-    /// All that can be read: number by offset.
+    /// Reads the whole partition and returns the record numbers by offset.
     private Map<Long, Long> read() {
         var settings =
                 Map.<String, Object>of(

@@ -27,8 +27,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Test;
 
-/// One of three nodes is stopped, its disk loses or changes something of a log, and it is started
-/// again: what it lacks it fetches from the others, and it does not lead before.
+/// Stops one of three nodes, corrupts or deletes some of its log files, and restarts it. The node
+/// must replicate the missing records before it becomes the leader again.
 class DamagedDiskIT {
     private static final String TOPIC = "archive";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
@@ -40,7 +40,7 @@ class DamagedDiskIT {
     private Admin admin;
 
     private interface Harm {
-        /// @param segments files with records, from the oldest to the one that was written last
+        /// @param segments the log segment files, from the oldest to the active one
         void doTo(List<Path> segments) throws IOException;
     }
 
@@ -61,19 +61,19 @@ class DamagedDiskIT {
                     .all()
                     .get();
             try (var records = new BigRecords(cluster.bootstrap(), TOPIC, 100)) {
-                round("the end of the last segment is cut off", records, false, DamagedDiskIT::cut);
-                round("a bit in the middle is flipped", records, true, DamagedDiskIT::flip);
+                round("the last segment is truncated", records, false, DamagedDiskIT::cut);
+                round("a bit in a middle segment is flipped", records, true, DamagedDiskIT::flip);
                 round(
-                        "a bit of the last segment is flipped",
+                        "a bit in the last segment is flipped",
                         records,
                         true,
                         DamagedDiskIT::flipLast);
                 round(
-                        "a segment in the middle is cut in half",
+                        "a middle segment is truncated",
                         records,
                         true,
                         DamagedDiskIT::halve);
-                round("all indexes are gone", records, false, DamagedDiskIT::deleteIndexes);
+                round("all indexes are deleted", records, false, DamagedDiskIT::deleteIndexes);
             }
         }
     }
@@ -87,7 +87,7 @@ class DamagedDiskIT {
         harm.doTo(segments());
         cluster.node(VICTIM).start();
         if (needsRepair) {
-            await("the damage is found")
+            await("the corrupt log is repaired")
                     .atMost(SETTLES)
                     .pollInterval(Duration.ofMillis(200))
                     .until(() -> metric("moldau_log_repairs_total") >= 1);
@@ -95,11 +95,11 @@ class DamagedDiskIT {
         assertThat(partition().leader().id()).isNotEqualTo(VICTIM);
         awaitIsr(Set.of(1, 2, 3));
         admin.electLeaders(ElectionType.PREFERRED, Set.of(PARTITION)).all().get();
-        await("the victim leads").atMost(SETTLES).until(() -> partition().leader().id() == VICTIM);
+        await("the restarted node is the leader").atMost(SETTLES).until(() -> partition().leader().id() == VICTIM);
         assertThat(records.missing(0)).as(what).isEmpty();
         assertThat(records.failures()).as(what).isEmpty();
         System.out.printf(
-                "%-45s nothing lost of %s records; damages found %.0f, repairs %.0f%n",
+                "%-45s none of %s records lost; corruptions detected %.0f, repairs %.0f%n",
                 what,
                 records.acknowledged(),
                 metric("moldau_log_damages_total"),
@@ -116,7 +116,7 @@ class DamagedDiskIT {
     }
 
     private void awaitIsr(Set<Integer> ids) {
-        await("in sync: " + ids)
+        await("ISR " + ids)
                 .atMost(SETTLES)
                 .pollInterval(Duration.ofMillis(100))
                 .until(() ->
@@ -162,7 +162,7 @@ class DamagedDiskIT {
         flip(segments.get(segments.size() / 2));
     }
 
-    /// Nothing of it is read when a node starts that was stopped in order.
+    /// After a clean shutdown, the node does not read the last segment at startup.
     private static void flipLast(List<Path> segments) throws IOException {
         flip(segments.getLast());
     }

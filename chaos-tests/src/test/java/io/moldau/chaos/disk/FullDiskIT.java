@@ -20,8 +20,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/// A node whose disk fills up: first with its own records, then with what another program writes,
-/// to the last byte. Deleting records is what helps.
+/// Fills a node's disk, first with its own records and then, to the last byte, with another
+/// program's file. Deleting records lets producers resume.
 class FullDiskIT {
     private static final int DISK_MB = 128;
     private static final int MIN_FREE_MB = 24;
@@ -59,25 +59,25 @@ class FullDiskIT {
             long from;
             try (records) {
                 await("full").atMost(SETTLES).until(() -> isFull(admin));
-                tell("producers are refused", disk, records);
+                tell("produce requests are rejected", disk, records);
                 assertThat(disk.freeBytes()).isGreaterThan((MIN_FREE_MB / 2L) << 20);
                 everythingElseGoesOn(admin, records, 1);
 
                 assertThat(broker.stop()).isZero();
                 broker.start();
-                tell("stopped and started again", disk, records);
+                tell("restarted after a clean shutdown", disk, records);
                 everythingElseGoesOn(admin, records, 2);
 
                 disk.fillUp();
-                await("the reserve is given up")
+                await("the reserve file is released")
                         .atMost(SETTLES)
                         .until(() -> !disk.names().contains(".reserve"));
-                tell("not a byte was left, the reserve is given up", disk, records);
+                tell("disk completely full, reserve file released", disk, records);
                 everythingElseGoesOn(admin, records, 3);
 
                 broker.kill();
                 broker.start();
-                tell("killed and started again", disk, records);
+                tell("restarted after kill -9", disk, records);
                 everythingElseGoesOn(admin, records, 4);
 
                 long acknowledged = records.acknowledged();
@@ -93,7 +93,7 @@ class FullDiskIT {
     }
 
     private static void awaitReserve(SmallDisk disk) {
-        await("a reserve")
+        await("the reserve file")
                 .atMost(SETTLES)
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> disk.names().contains(".reserve"));
@@ -105,7 +105,7 @@ class FullDiskIT {
                 .anyMatch(dir -> dir.isCordoned());
     }
 
-    /// Reading, committing, and changing the metadata.
+    /// Asserts that fetches, offset commits and metadata changes still succeed.
     private static void everythingElseGoesOn(Admin admin, BigRecords records, int round)
             throws Exception {
         assertThat(records.missing(0)).isEmpty();

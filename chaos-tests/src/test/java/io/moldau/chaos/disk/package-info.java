@@ -1,2 +1,2 @@
-/// Disks that fill, and disks that lie, under running nodes.
+/// Tests of full disks and of corrupt or missing log files on real nodes.
 package io.moldau.chaos.disk;

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The executable's classes are not quite the compiler's: their switches over types are written
-/// out.
+/// Tests the build step that rewrites type switches in the executable's bytecode into explicit type
+/// checks.
 class AssembledClassesIT {
     private static final List<String> SIMULATION =
             List.of("chaos", "sim", "--from", "1", "--seeds", "60");
@@ -57,7 +57,7 @@ class AssembledClassesIT {
         assertThat(counts(assembled.output())).contains(" events").isEqualTo(counts(expected));
     }
 
-    /// All that is told behind the last "seeds a second".
+    /// Returns the output after the last seeds-per-second rate, which varies between runs.
     private static String counts(String output) {
         return output.substring(output.lastIndexOf("/s)") + 1);
     }

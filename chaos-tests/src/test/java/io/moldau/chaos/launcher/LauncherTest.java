@@ -15,7 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The script at the head of the executable, on made-up Javas that print how they were called.
+/// Tests the launcher script at the start of the executable, using fake JVMs that print their
+/// arguments.
 class LauncherTest {
     private static final Path SCRIPT =
             Path.of("..", "deploy", "src", "main", "launcher", "moldau.sh")
@@ -29,7 +30,7 @@ class LauncherTest {
     void startFromAnEmptyMachine() throws IOException {
         environment.put("PATH", "/usr/bin:/bin");
         environment.put("HOME", Files.createDirectory(folder.resolve("home")).toString());
-        // In place of the usual folders, in which this machine may have anything.
+        // Replaces the default search directories, whose contents depend on this machine.
         environment.put("MOLDAU_JAVA_FOLDERS", folder.resolve("jvm").toString());
         environment.put("JAVA_HOME", java("on-path", "17.0.1").toString());
         environment.put("PATH", folder.resolve("on-path/bin") + ":/usr/bin:/bin");
@@ -222,7 +223,7 @@ class LauncherTest {
         }
     }
 
-    /// A Java that prints its name, what it is told about the start-up cache, and its arguments.
+    /// Creates a fake JVM that prints its name, the `MOLDAU_AOT_FILE` variable and its arguments.
     private Path java(String name, String version) throws IOException {
         var home = folder.resolve(name);
         Files.createDirectories(home.resolve("bin"));

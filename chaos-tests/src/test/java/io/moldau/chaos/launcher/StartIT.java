@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every refusal to start is one sentence and a documented exit status.
+/// Every startup failure must produce a one-line error and a documented exit status.
 class StartIT {
     private static final int OK = 0;
     private static final int USAGE = 2;

@@ -1,5 +1,5 @@
-/// The executable as an operator meets it: which Java it finds, how it starts, refuses and stops.
+/// Tests of the executable: how it selects a JVM, starts, reports errors and stops.
 ///
-/// What lives here: tests of the launcher script on made-up Javas, and of exit statuses on the real
-/// one. What it may touch: `chaos.run`, processes.
+/// The launcher script is tested with fake JVMs and the exit statuses with the real one. The tests
+/// use `chaos.run` and processes.
 package io.moldau.chaos.launcher;

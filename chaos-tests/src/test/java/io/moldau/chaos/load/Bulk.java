@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Many bytes in a topic, and whether they are still the same.
+/// Writes a large amount of data to a topic and reads it back for comparison.
 public final class Bulk {
     private static final int RECORD_BYTES = 64 * 1024;
     private static final Duration POLL = Duration.ofMillis(200);
@@ -28,7 +28,7 @@ public final class Bulk {
         this.partitions = partitions;
     }
 
-    /// How many records a partition has, and the sum of their checksums.
+    /// The record count and the sum of the record checksums of each partition.
     public record Content(List<Long> records, List<Long> checksums) {
         private static Content of(AtomicLongArray records, AtomicLongArray checksums) {
             return new Content(listOf(records), listOf(checksums));
@@ -39,7 +39,7 @@ public final class Bulk {
         }
     }
 
-    /// Writes about `bytes`, none of which can be compressed, and waits until all is acknowledged.
+    /// Writes about `bytes` of incompressible data and waits until all of it is acknowledged.
     public Content write(String bootstrap, long bytes) {
         var settings =
                 Map.<String, Object>of(
@@ -67,12 +67,12 @@ public final class Bulk {
             }
         }
         if (!failures.isEmpty()) {
-            throw new IllegalStateException("not written", failures.peek());
+            throw new IllegalStateException("failed to produce records", failures.peek());
         }
         return Content.of(records, checksums);
     }
 
-    /// Reads all of it.
+    /// Reads the whole topic.
     public Content read(String bootstrap) {
         var records = new AtomicLongArray(partitions);
         var checksums = new AtomicLongArray(partitions);

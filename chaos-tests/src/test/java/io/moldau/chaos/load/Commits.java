@@ -13,8 +13,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/// What the members of a group read and committed, and which commits were promised. Each member
-/// calls from its own thread.
+/// Polls and commits for the members of a group, and tracks the acknowledged commits. Each member
+/// calls it from its own thread.
 final class Commits {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
@@ -39,7 +39,7 @@ final class Commits {
         try {
             consumer.commitSync(positions, COMMIT_TIMEOUT);
         } catch (KafkaException e) {
-            return; // The broker is gone, or the group is forming anew: nothing was promised.
+            return; // The broker is down or the group is rebalancing: not acknowledged.
         }
         positions.forEach((partition, position) ->
                 promised.merge(partition.toString(), position.offset(), Math::max));

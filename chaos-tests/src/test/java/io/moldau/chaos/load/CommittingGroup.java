@@ -7,8 +7,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// A group with one member that commits after every poll, and remembers which commits were
-/// promised.
+/// A group with one static member that commits after every poll and tracks the acknowledged
+/// commits.
 public final class CommittingGroup implements AutoCloseable {
     private final String bootstrap;
     private final String group;
@@ -31,7 +31,7 @@ public final class CommittingGroup implements AutoCloseable {
         settings.put("group.id", group);
         settings.put(
                 "group.instance.id",
-                group + "-member"); // After a crash it is let in again at once.
+                group + "-member"); // Rejoins without delay after a crash.
         settings.put("auto.offset.reset", "earliest");
         settings.put("enable.auto.commit", "false");
         settings.put("reconnect.backoff.max.ms", "100");
@@ -52,7 +52,7 @@ public final class CommittingGroup implements AutoCloseable {
         return commits.count();
     }
 
-    /// What was promised so far, as events.
+    /// Returns the highest acknowledged commit of each partition.
     public List<Event> promises() {
         return commits.promises();
     }

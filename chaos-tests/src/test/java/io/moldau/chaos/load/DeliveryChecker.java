@@ -13,14 +13,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What idempotent producers and committing groups were promised, against what was found.
+/// Checks the acknowledgements that idempotent producers and groups received against what was read
+/// back.
 ///
-/// - Every acknowledged record is there, once, at the offset that was acknowledged.
-/// - A record of unknown outcome is there at most once; a refused one is not there.
-/// - Each producer's records stand in the order it sent them.
-/// - A group resumes no earlier than at its last acknowledged commit.
+/// - Every acknowledged record appears once, at the acknowledged offset.
+/// - A record with an unknown outcome appears at most once; a rejected record does not appear.
+/// - Each producer's records are in send order.
+/// - A group's committed offset is not below its last acknowledged commit.
 ///
-/// One instance judges one history, given in the order in which its clients saw it.
+/// An instance checks one history, whose events are in the order in which the clients observed
+/// them.
 public final class DeliveryChecker {
     private final List<Anomaly> anomalies = new ArrayList<>();
     private final Map<Slot, Event> sends = new HashMap<>();
@@ -31,15 +33,15 @@ public final class DeliveryChecker {
 
     private DeliveryChecker() {}
 
-    /// A producer's value in a partition.
+    /// Identifies a record.
     private record Slot(String partition, String producer, long value) {}
 
-    /// A producer, or a group, in a partition.
+    /// Identifies a producer or a group on one partition.
     private record Stream(String name, String partition) {}
 
-    /// Judges `history`; a producer's values grow in the order of its sends.
+    /// Checks `history`. Each producer's values must increase in send order.
     ///
-    /// @return what is wrong, empty when nothing is
+    /// @return the anomalies; empty if there are none
     public static List<Anomaly> check(Iterable<Event> history) {
         var checker = new DeliveryChecker();
         history.forEach(checker::on);
@@ -70,8 +72,8 @@ public final class DeliveryChecker {
         var slot = new Slot(record.partition(), record.producer(), record.value());
         var first = found.putIfAbsent(slot, record);
         if (first != null) {
-            report(Kind.DUPLICATE, "%s, and at offset %s".formatted(record, first.offset()));
-            return; // Its place in the order was judged when it was first seen.
+            report(Kind.DUPLICATE, "%s, also at offset %s".formatted(record, first.offset()));
+            return; // Its order was checked at the first occurrence.
         }
         var stream = new Stream(record.producer(), record.partition());
         Long previous = lastValueRead.put(stream, record.value());
@@ -83,11 +85,11 @@ public final class DeliveryChecker {
     private void onResumed(Resumed resumed) {
         Long least = promised.get(new Stream(resumed.group(), resumed.partition()));
         if (least != null && resumed.offset() < least) {
-            report(Kind.COMMIT_WENT_BACK, "%s, committed was %s".formatted(resumed, least));
+            report(Kind.COMMIT_WENT_BACK, "%s, acknowledged commit was %s".formatted(resumed, least));
         }
     }
 
-    /// The two lists against each other, once both are whole.
+    /// Compares the sent records with the records read back, after all events have been processed.
     private void missing() {
         sends.forEach((slot, send) -> {
             var record = found.get(slot);
@@ -103,13 +105,13 @@ public final class DeliveryChecker {
                                 Kind.UNEXPECTED_WRITE,
                                 "%s, found at offset %s".formatted(refused, record.offset()));
                 case Acknowledged _, Refused _, Unresolved _, Found _, Committed _, Resumed _ -> {
-                    // As promised.
+                    // No anomaly.
                 }
             }
         });
         found.forEach((slot, record) -> {
             if (!sends.containsKey(slot)) {
-                report(Kind.UNEXPECTED_WRITE, "%s, which nobody sent".formatted(record));
+                report(Kind.UNEXPECTED_WRITE, "%s, which was never sent".formatted(record));
             }
         });
     }

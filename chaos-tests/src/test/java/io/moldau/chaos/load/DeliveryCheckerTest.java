@@ -13,7 +13,7 @@ import io.moldau.chaos.load.Event.Unresolved;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// One bad history for each anomaly: a checker that has never caught one proves nothing.
+/// Feeds the checker one invalid history for each anomaly, to show that it detects each.
 class DeliveryCheckerTest {
     private static final String P = "orders-0";
     private static final String A = "producer-a";

@@ -1,29 +1,27 @@
 package io.moldau.chaos.load;
 
-/// One thing that a client saw or asked for. Every value is written once in a run, so it identifies
-/// its record.
+/// An event that a client observed. A producer writes each value only once in a run, so producer
+/// and value identify a record.
 public sealed interface Event {
-    /// A partition's name, such as `orders-0`.
+    /// The partition's name, such as `orders-0`.
     String partition();
 
-    /// The broker promised to keep `value` at `offset`. A producer's values are reported in the
-    /// order it sent them.
+    /// The broker acknowledged `value` at `offset`. A producer's values are reported in send order.
     record Acknowledged(String producer, String partition, long value, long offset)
             implements Event {}
 
-    /// A send whose outcome nobody knows: it may be there or not, but not twice.
+    /// A send with an unknown outcome. The record may or may not be in the log, but not twice.
     record Unresolved(String producer, String partition, long value) implements Event {}
 
-    /// The broker answered that it kept nothing.
+    /// The broker rejected the record and did not append it.
     record Refused(String producer, String partition, long value) implements Event {}
 
-    /// A record found when the partition was read from its beginning after the run, in the order of
-    /// reading.
+    /// A record that was read back after the run. These events are in read order.
     record Found(String partition, String producer, long value, long offset) implements Event {}
 
-    /// The broker promised to keep this as the group's position.
+    /// The broker acknowledged this offset commit.
     record Committed(String group, String partition, long offset) implements Event {}
 
-    /// The group's position as the broker told it, -1 when it knew of none.
+    /// The group's committed offset as fetched from the broker, or -1 if there is none.
     record Resumed(String group, String partition, long offset) implements Event {}
 }

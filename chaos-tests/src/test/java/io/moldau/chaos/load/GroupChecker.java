@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What a group whose members commit after every poll was promised.
+/// Checks the delivery guarantees of a group whose members commit after every poll.
 ///
-/// - Every record reaches some member.
-/// - A member that gets a partition after a commit gets nothing below that commit.
-/// - While a member has a partition it gets its offsets one by one.
+/// - Every record is delivered to some member.
+/// - A member that is assigned a partition after a commit receives no record below that commit.
+/// - While a member owns a partition, it receives consecutive offsets.
 ///
-/// One instance judges one group, members' histories one after another.
+/// An instance checks one group, one member's history at a time.
 public final class GroupChecker {
     private final List<Anomaly> anomalies = new ArrayList<>();
     private final Map<String, List<Committed>> commits = new HashMap<>();
@@ -28,7 +28,7 @@ public final class GroupChecker {
 
     private GroupChecker() {}
 
-    /// A member's stay with one partition.
+    /// One uninterrupted period in which a member owns a partition.
     private static final class Stay {
         private final long sinceMs;
         private long lastOffset = -1;
@@ -38,10 +38,10 @@ public final class GroupChecker {
         }
     }
 
-    /// Judges one group.
+    /// Checks one group.
     ///
-    /// @param members one history for each member, in the member's own order
-    /// @param endOffsets the partitions' log ends; all began at 0
+    /// @param members one history per member, each in that member's order
+    /// @param endOffsets the log end offset of each partition; all partitions start at offset 0
     public static List<Anomaly> check(
             Collection<? extends List<? extends GroupEvent>> members,
             Map<String, Long> endOffsets) {
@@ -60,7 +60,7 @@ public final class GroupChecker {
                     received.computeIfAbsent(record.partition(), _ -> new HashSet<>())
                             .add(record.offset());
             case Assigned _, Revoked _ -> {
-                // They matter for their own member only.
+                // Checked per member in the second pass.
             }
         }
     }
@@ -78,7 +78,7 @@ public final class GroupChecker {
                 case Revoked revoked -> stays.keySet().removeAll(revoked.partitions());
                 case Received record -> onReceived(record, stays.get(record.partition()));
                 case Committed _ -> {
-                    // Known from the first pass.
+                    // Collected in the first pass.
                 }
             }
         }
@@ -101,7 +101,8 @@ public final class GroupChecker {
         stay.lastOffset = record.offset();
     }
 
-    /// Where a stay begins must be at or above every commit that was answered before it.
+    /// Checks that the first offset of an ownership period is not below any commit that was
+    /// acknowledged before the period began.
     private void onFirst(Received record, Stay stay) {
         commits.getOrDefault(record.partition(), List.of()).stream()
                 .filter(commit ->
@@ -123,7 +124,7 @@ public final class GroupChecker {
                             new Anomaly(
                                     Kind.UNSEEN,
                                     "%s offset %s of %s".formatted(partition, offset, end)));
-                    return; // One for each partition is enough to begin from.
+                    return; // One anomaly per partition is enough.
                 }
             }
         });

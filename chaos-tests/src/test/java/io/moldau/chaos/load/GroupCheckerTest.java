@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// One bad history for each anomaly.
+/// Feeds the checker one invalid history for each anomaly.
 class GroupCheckerTest {
     private static final String P = "orders-0";
 

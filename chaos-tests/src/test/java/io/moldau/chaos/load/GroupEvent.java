@@ -2,15 +2,16 @@ package io.moldau.chaos.load;
 
 import java.util.Set;
 
-/// What one member of a group saw, in its own order.
+/// An event that one member of a group observed.
 ///
-/// `timeMs` is the machine's clock, as the member read it: all members of a run share one machine.
+/// `timeMs` is the member's wall-clock time. Times are comparable because all members run on the
+/// same machine.
 public sealed interface GroupEvent {
     String member();
 
     long timeMs();
 
-    /// All that the member has from now on.
+    /// The member's full assignment from now on.
     record Assigned(String member, long timeMs, Set<String> partitions) implements GroupEvent {}
 
     record Revoked(String member, long timeMs, Set<String> partitions) implements GroupEvent {}
@@ -18,7 +19,7 @@ public sealed interface GroupEvent {
     record Received(String member, long timeMs, String partition, long offset)
             implements GroupEvent {}
 
-    /// The group's position is `offset`: its records below were dealt with.
+    /// The member committed `offset`, so all records below it have been processed.
     record Committed(String member, long timeMs, String partition, long offset)
             implements GroupEvent {}
 }

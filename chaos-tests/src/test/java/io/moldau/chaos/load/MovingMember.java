@@ -20,12 +20,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// A member of a group that moves from one protocol to the other: commits after every poll, and
-/// notes what it saw.
+/// A member of a group that migrates between protocols. It commits after every poll and records its
+/// events.
 public final class MovingMember implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(50);
 
-    /// Who has which partition, and what went wrong. Shared by the members of a group.
+    /// Tracks the owner of each partition and any violations. Shared by all members of a group.
     public static final class Register {
         private final Map<String, String> owners = new ConcurrentHashMap<>();
         private final Queue<String> faults = new ConcurrentLinkedQueue<>();
@@ -33,7 +33,7 @@ public final class MovingMember implements AutoCloseable {
         private void taken(String partition, String member) {
             var other = owners.put(partition, member);
             if (other != null && !other.equals(member)) {
-                faults.add("%s is given %s, and %s has it".formatted(member, partition, other));
+                faults.add("%s was assigned %s while %s still owned it".formatted(member, partition, other));
             }
         }
 
@@ -45,7 +45,8 @@ public final class MovingMember implements AutoCloseable {
             return owners.size();
         }
 
-        /// Partitions that two members had at a time, and what ended a member.
+        /// Returns the partitions that had two owners at once, and the exceptions that terminated a
+        /// member.
         public List<String> faults() {
             return List.copyOf(faults);
         }
@@ -60,7 +61,7 @@ public final class MovingMember implements AutoCloseable {
     private final Set<String> owned = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
 
-    /// @param protocol `classic` or `consumer`, as clients call it
+    /// @param protocol the value of `group.protocol`: `classic` or `consumer`
     public MovingMember(
             String bootstrap,
             String group,
@@ -109,7 +110,7 @@ public final class MovingMember implements AutoCloseable {
         try {
             consumer.commitSync(positions);
         } catch (KafkaException e) {
-            return; // The group goes on without it, and somebody else reads this again.
+            return; // The group has rebalanced; the next owner reads these records again.
         }
         positions.forEach((partition, position) ->
                 note(
@@ -157,7 +158,7 @@ public final class MovingMember implements AutoCloseable {
         return !owned.isEmpty();
     }
 
-    /// What it saw, in its own order.
+    /// Returns the member's events in order.
     public synchronized List<GroupEvent> history() {
         return List.copyOf(events);
     }

@@ -7,11 +7,12 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
-/// Where a group would go on.
+/// Reads a group's committed offsets as history events.
 public final class Positions {
     private Positions() {}
 
-    /// Asks the group's coordinator; a partition without a commit counts as position -1.
+    /// Fetches the offsets from the group's coordinator. A partition without a committed offset is
+    /// reported as -1.
     public static List<Event> of(Admin admin, String group, String topic, int partitionCount) {
         try {
             var positions =

@@ -21,11 +21,13 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Idempotent producers that never tire: each sends 1, 2, 3, … to the partitions in turn, but for
-/// those whose partition is full of what waits, and notes what it was promised.
+/// Idempotent producers that run until closed and record the outcome of every send. Each sends the
+/// values 1, 2, 3 and so on round-robin to the partitions, skipping a value if its partition has
+/// too many records in flight.
 public final class Producers implements AutoCloseable {
-    /// Of each partition: one that stands still must not silence the others, for a client that has
-    /// nothing to send does not look at the clock either, and gives a hung node up later.
+    /// The limit is per partition, so that one stalled partition does not stop sends to the others.
+    /// A client with nothing to send does not check its timeouts, so it would detect a hung node
+    /// later.
     private static final int IN_FLIGHT_MAX = 100;
 
     private static final int BURST = 10;
@@ -48,7 +50,8 @@ public final class Producers implements AutoCloseable {
         this(bootstrap, topic, partitions, Map.of());
     }
 
-    /// @param more settings of every producer; `client.id` is how their names begin
+    /// @param more additional producer settings; `client.id` is used as the prefix of the
+    ///     producers' names
     public Producers(String bootstrap, String topic, int partitions, Map<String, Object> more) {
         this.bootstrap = bootstrap;
         this.topic = topic;
@@ -84,7 +87,7 @@ public final class Producers implements AutoCloseable {
                 boolean hasRoom = room.tryAcquire();
                 if (value % BURST == 0) {
                     LockSupport.parkNanos(
-                            PAUSE_NS); // Many small requests, and a history that fits into memory.
+                            PAUSE_NS); // Keeps requests small and the history within memory.
                 }
                 if (hasRoom) {
                     send(producer, name, value, room);
@@ -92,7 +95,7 @@ public final class Producers implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             failures.add(
-                    name + ": " + e); // One that was told to give up would hide what comes after.
+                    name + ": " + e); // A producer that stops would hide later failures.
         }
     }
 
@@ -131,8 +134,8 @@ public final class Producers implements AutoCloseable {
         longestGapNanos.accumulateAndGet(partition, gap, Math::max);
     }
 
-    /// The longest time without an acknowledgement that any partition has had since
-    /// [#forgetGaps()], the present one included.
+    /// Returns the longest time that any partition has gone without an acknowledgement since
+    /// [#forgetGaps()], including the current gap.
     public Duration longestGap() {
         long now = System.nanoTime();
         long longest = 0;
@@ -143,15 +146,15 @@ public final class Producers implements AutoCloseable {
         return Duration.ofNanos(longest);
     }
 
-    /// Whether every partition has been acknowledged a record that was sent after `moment`.
+    /// Returns true if every partition has acknowledged a record that was sent after `moment`.
     ///
-    /// @param moment what [System#nanoTime()] said
+    /// @param moment a value of [System#nanoTime()]
     public boolean allAcknowledgedSince(long moment) {
         return IntStream.range(0, partitions)
                 .allMatch(i -> newestAckedSendNanos.get(i) - moment > 0);
     }
 
-    /// Measures from now on.
+    /// Restarts the measurement of [#longestGap()].
     public void forgetGaps() {
         long now = System.nanoTime();
         for (int i = 0; i < partitions; i++) {
@@ -164,7 +167,7 @@ public final class Producers implements AutoCloseable {
         return acknowledged.get();
     }
 
-    /// Anything a producer that retries for two minutes should never have met.
+    /// Returns all errors. None is expected, because the producers retry for two minutes.
     public List<String> failures() {
         return List.copyOf(failures);
     }
@@ -173,7 +176,7 @@ public final class Producers implements AutoCloseable {
         return List.copyOf(history);
     }
 
-    /// Stops sending and waits until everything sent has its answer.
+    /// Stops sending and waits until every send has completed.
     @Override
     public void close() {
         stopping = true;

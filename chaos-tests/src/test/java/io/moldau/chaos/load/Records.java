@@ -12,18 +12,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// What is there after a run.
+/// Reads back a topic after a run.
 public final class Records {
     private static final Duration POLL = Duration.ofMillis(200);
 
     private Records() {}
 
-    /// Reads every partition of what [Producers] sent, from its beginning to its end.
+    /// Reads all partitions of a topic that [Producers] wrote, from the beginning to the end
+    /// offset.
     public static List<Event> readBack(String bootstrap, String topic, int partitionCount) {
         return readBack(bootstrap, topic, partitionCount, Map.of());
     }
 
-    /// @param more settings of the consumer
+    /// @param more additional consumer settings
     public static List<Event> readBack(
             String bootstrap, String topic, int partitionCount, Map<String, Object> more) {
         var settings = new HashMap<>(more);

@@ -17,8 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// A group of dynamic members that should stay as it is: it commits after every poll, remembers
-/// which commits were promised, and counts how often its members were given partitions.
+/// A group of dynamic members that is not expected to rebalance. It commits after every poll,
+/// tracks the acknowledged commits, and counts the assignments that its members receive.
 public final class SteadyGroup implements AutoCloseable {
     private final String bootstrap;
     private final String group;
@@ -36,7 +36,7 @@ public final class SteadyGroup implements AutoCloseable {
         this(bootstrap, group, topic, members, Map.of());
     }
 
-    /// @param more settings of every member
+    /// @param more additional consumer settings
     public SteadyGroup(
             String bootstrap, String group, String topic, int members, Map<String, Object> more) {
         this.more = more;
@@ -71,7 +71,7 @@ public final class SteadyGroup implements AutoCloseable {
         }
     }
 
-    /// Notes what one member has.
+    /// Tracks the partitions of one member.
     private final class Owner implements ConsumerRebalanceListener {
         private final String member;
 
@@ -103,29 +103,29 @@ public final class SteadyGroup implements AutoCloseable {
         return commits.count();
     }
 
-    /// How often members were given partitions, none included.
+    /// Returns the number of assignments that the members have received, including empty ones.
     public int assignmentCount() {
         return assignments.get();
     }
 
-    /// The generations that the members believe to be in; one number when all agree.
+    /// Returns the members' generation IDs; a single value if they all agree.
     public Set<Integer> generations() {
         return new TreeSet<>(generations.values());
     }
 
-    /// All partitions that some member has.
+    /// Returns the partitions that are assigned to any member.
     public Set<String> ownedPartitions() {
         var all = new TreeSet<String>();
         owned.values().forEach(all::addAll);
         return all;
     }
 
-    /// What ended a member.
+    /// Returns the exceptions that terminated a member.
     public List<String> failures() {
         return List.copyOf(failures);
     }
 
-    /// What was promised so far, as events.
+    /// Returns the highest acknowledged commit of each partition.
     public List<Event> promises() {
         return commits.promises();
     }

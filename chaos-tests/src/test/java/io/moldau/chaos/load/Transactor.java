@@ -19,8 +19,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 
-/// Transactions 1, 2, 3, … without an end: each writes its number to every partition, and every
-/// third one is aborted.
+/// Runs transactions 1, 2, 3 and so on until closed. Each writes its number to every partition, and
+/// every third is aborted.
 public final class Transactor implements AutoCloseable {
     private static final int ABORTED = 3;
     private static final Duration POLL = Duration.ofMillis(200);
@@ -60,7 +60,7 @@ public final class Transactor implements AutoCloseable {
             for (long number = 1; !stopping; number++) {
                 producer.beginTransaction();
                 for (int partition = 0; partition < partitions; partition++) {
-                    var _ = // Told when it is committed.
+                    var _ = // The commit reports any failure.
                             producer.send(new ProducerRecord<>(topic, partition, number, number));
                 }
                 if (number % ABORTED == 0) {
@@ -80,12 +80,12 @@ public final class Transactor implements AutoCloseable {
         return committed.size();
     }
 
-    /// What ended it before its time.
+    /// Returns the exception that terminated the producer, if any.
     public List<String> failures() {
         return List.copyOf(failures);
     }
 
-    /// The numbers that each partition should have, once it has ended.
+    /// Returns the numbers that each partition must contain. Call after [#close()].
     public Map<Integer, List<Long>> expected() {
         var all = new TreeMap<Integer, List<Long>>();
         IntStream.range(0, partitions)
@@ -93,7 +93,7 @@ public final class Transactor implements AutoCloseable {
         return all;
     }
 
-    /// The numbers that a reader of committed records finds in each partition.
+    /// Returns the numbers that a `read_committed` consumer reads from each partition.
     public Map<Integer, List<Long>> found() {
         var settings =
                 Map.<String, Object>of(

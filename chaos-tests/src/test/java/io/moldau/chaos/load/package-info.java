@@ -1,7 +1,7 @@
-/// Clients that keep working whatever happens to the brokers, and remember what they were promised.
+/// Load generators that keep running through broker failures and record what was acknowledged.
 ///
-/// What lives here: producers, committing groups, the reading back of all records, and two checkers
-/// of short stories: what a test's own clients did, told as a list of events. Runs of hours write a
-/// history, which `chaos.check` judges. What it may touch: `chaos.check` for the names of
-/// anomalies, kafka-clients.
+/// The package contains producers, groups that commit offsets, readers that verify the result, and
+/// two checkers for the short in-memory histories of integration tests. Long chaos runs write a
+/// history file instead, which `chaos.check` checks. The package uses kafka-clients and the anomaly
+/// types of `chaos.check`.
 package io.moldau.chaos.load;

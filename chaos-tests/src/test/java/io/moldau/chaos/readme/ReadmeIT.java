@@ -22,9 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The README does what it says: its commands are run as they stand there.
+/// Runs the README's commands as written.
 ///
-/// Only address and data directory differ, so that a broker of the developer's own may go on.
+/// Only the address and the data directory differ, so that the test does not conflict with a
+/// developer's own broker.
 class ReadmeIT {
     private static final Path CHECKOUT = Acceptance.checkout();
     private static final Pattern SHELL_BLOCK = Pattern.compile("(?s)```sh\\n(.*?)```");
@@ -112,7 +113,7 @@ class ReadmeIT {
 
     private boolean isListening() throws IOException {
         assertThat(broker.isAlive())
-                .withFailMessage(() -> "the broker ended: " + brokerLog())
+                .withFailMessage(() -> "the broker exited: " + brokerLog())
                 .isTrue();
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1000);

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `docs/security.md` does what it says: its lines are run as they stand there, on another port.
-/// The environment answers where they ask for a password.
+/// Runs the commands in `docs/security.md` as written, but on another port. Environment variables
+/// supply the passwords that the commands would prompt for.
 class SecurityDocumentIT {
     private static final Path CHECKOUT = Acceptance.checkout();
 
@@ -77,7 +77,8 @@ class SecurityDocumentIT {
         assertThat(brokerLog() + made + denied).doesNotContain("admins-own", "edus-own");
     }
 
-    /// In the second terminal, where the variables are still set; edu types another password.
+    /// Simulates the document's second terminal, in which the variables are still set and the user
+    /// edu enters a different password.
     private static String trusting(String commands) {
         return "export MOLDAU_TRUST=trusted.pem MOLDAU_USER_PASSWORD=edus-own\n" + commands;
     }

@@ -1,4 +1,3 @@
-/// The documents say what is true.
-///
-/// What lives here: tests that run what README.md tells to run. What it may touch: processes.
+/// Tests that run the commands in README.md and docs/security.md, so that the documentation stays
+/// correct.
 package io.moldau.chaos.readme;

@@ -5,20 +5,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.ZipInputStream;
 
-/// Data directories of format 1. The executable of commit e2bd9eb wrote them with console tools and
-/// clients: `orders` in every codec, `accounts` compacted, `cut` with its first records deleted,
-/// two groups and some settings. `stopped` was stopped in order and has a snapshot of the metadata;
-/// the process of `killed` was killed. Commit 77afbc7 wrote `transactions`: one committed, one
-/// aborted and one committed again, all by `cashier`, and one that `gone` has left open.
+/// Unpacks data directories of format 1 that released versions wrote.
 ///
-/// Commit 45460381 wrote `level-4`, and was killed. It has an open transaction of `gone` with a
-/// record and an offset of group `pending`. Then `clerk` sends offset 10 for group `ledger`, 20 is
-/// committed, and `clerk` commits. `cashier` commits `paid 1` and starts a second transaction, with
-/// a time-out of 2 s, that only the partition's log has.
+/// - `stopped` and `killed` (commit e2bd9eb) were written with console tools and clients. They have
+///   the topics `orders` (every codec), `accounts` (compacted) and `cut` (first records deleted),
+///   two groups and some settings. `stopped` had a clean shutdown and has a metadata snapshot; the
+///   process of `killed` was killed.
+/// - `transactions` (commit 77afbc7) has a committed, an aborted and another committed transaction
+///   of `cashier`, and an open transaction of `gone`.
+/// - `level-4` (commit 45460381, killed) has an open transaction of `gone` with a record and an
+///   offset for group `pending`. Then `clerk` adds offset 10 for group `ledger` to a transaction,
+///   offset 20 is committed outside it, and `clerk` commits. `cashier` commits `paid 1` and starts
+///   a second transaction, with a timeout of 2 s, that is recorded only in the partition's log.
 public final class ReleasedData {
     private ReleasedData() {}
 
-    /// @param target the new data directory
+    /// @param target the data directory to create
     public static void unpack(String name, Path target) throws IOException {
         try (var packed = ReleasedData.class.getResourceAsStream("/released/format-1.zip");
                 var zip = new ZipInputStream(packed)) {

@@ -113,7 +113,7 @@ class ReleasedDataIT {
             assertThat(readCommitted(broker, "paid 4"))
                     .containsExactlyInAnyOrder("paid 1", "paid 4");
             assertThat(offsets(admin, "pending")).isEmpty();
-            // The log is replayed with the outcomes of its own level.
+            // Replay applies each command with the semantics of its feature level.
             assertThat(offsets(admin, "ledger"))
                     .containsExactly(Map.entry(PAYMENTS_0, new OffsetAndMetadata(10)));
         }
@@ -123,7 +123,8 @@ class ReleasedDataIT {
         return admin.describeTransactions(List.of(id)).description(id).get().state();
     }
 
-    /// Whoever takes the transactional id ends what is open under it.
+    /// Commits one record as `gone`. Initializing that transactional ID aborts its open
+    /// transaction.
     private static void payOnce(BrokerProcess broker) {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", broker.bootstrap(), "transactional.id", "gone");
@@ -173,7 +174,7 @@ class ReleasedDataIT {
         return record.key() + "=" + record.value();
     }
 
-    /// All that is there.
+    /// Reads the partitions from the beginning to the end offset.
     private static List<ConsumerRecord<String, String>> read(
             BrokerProcess broker, TopicPartition... partitions) {
         Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrap());

@@ -12,17 +12,17 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/// A released version and today's behind one executable, so that a node can be started with either
-/// on the same data.
+/// A wrapper executable that runs either a released version or the current one, so that a node can
+/// switch versions on the same data.
 ///
-/// What was released is kept as the classes of its own modules; the libraries are those of today's
-/// executable.
+/// Only the classes of a release's own modules are stored. They run with the libraries of the
+/// current executable.
 public final class ReleasedVersion {
     private static final String CLASSES = "released.jar";
 
     private final Path folder;
 
-    /// Those whose classes are kept.
+    /// The releases whose classes are stored.
     public enum Release {
         /// Commit e2bd9eb: feature level 1, no transactions.
         FIRST,
@@ -36,7 +36,7 @@ public final class ReleasedVersion {
         }
     }
 
-    /// Which of the two the next start runs.
+    /// Selects the version that the next start runs.
     public enum Version {
         RELEASED,
         TODAYS
@@ -46,7 +46,7 @@ public final class ReleasedVersion {
         this.folder = folder;
     }
 
-    /// @param name of the test's folder
+    /// @param name the prefix of the test's working directory
     public static ReleasedVersion beside(String name, Release release) throws IOException {
         var folder = Files.createDirectories(Acceptance.work().resolve(name + "-versions"));
         var classes = folder.resolve(CLASSES);
@@ -78,7 +78,7 @@ public final class ReleasedVersion {
         return new ReleasedVersion(folder);
     }
 
-    /// What starts a node of the version that is chosen by then.
+    /// Returns the executable, which runs the version that is selected when a node starts.
     public Path executable() {
         return folder.resolve("moldau");
     }
@@ -91,7 +91,7 @@ public final class ReleasedVersion {
         }
     }
 
-    /// A cluster of the version that is chosen by then, not running yet.
+    /// Returns a cluster that uses [#executable()] and has not been started.
     public ClusterProcess cluster(int size) {
         return ClusterProcess.of(
                 executable(),

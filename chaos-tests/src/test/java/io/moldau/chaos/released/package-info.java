@@ -1,6 +1,7 @@
-/// What released versions wrote opens whole, and their nodes form one cluster with today's.
+/// Compatibility with released versions: the current version must open their data without loss and
+/// form a cluster with their nodes.
 ///
-/// What lives here: a small data directory of each format, under `resources/released`, and the test
-/// that starts today's executable on it; and the last release itself, to be run beside today's.
-/// What it may touch: `chaos.run`, kafka-clients.
+/// `resources/released` holds a small data directory of each format, on which a test starts the
+/// current executable, and the classes of released versions, which run next to the current one. The
+/// tests use `chaos.run` and kafka-clients.
 package io.moldau.chaos.released;

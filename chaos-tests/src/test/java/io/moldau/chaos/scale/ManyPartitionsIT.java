@@ -25,8 +25,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/// Thousands of partitions on one node, and hundreds with hardly any file descriptors.
-/// `-Dmoldau.partitions=10000` for the whole measure; a short one runs by default.
+/// Runs thousands of partitions on one node, and hundreds under a low file descriptor limit. The
+/// default is a short run; use `-Dmoldau.partitions=10000` for the full measurement.
 class ManyPartitionsIT {
     private static final int PARTITIONS = Integer.getInteger("moldau.partitions", 1_000);
     private static final int PER_TOPIC = 100;
@@ -44,14 +44,14 @@ class ManyPartitionsIT {
             long begin = System.nanoTime();
             long servedMs = broker.start().toMillis();
             try (var admin = admin(broker)) {
-                await("led again")
+                await("all partitions have a leader again")
                         .atMost(TIMEOUT)
                         .ignoreExceptions()
                         .until(() -> allHold(admin, PARTITIONS, 1));
             }
-            say("restarted, answers after %s ms, all led".formatted(servedMs), begin, broker);
+            say("restarted (first response in %s ms), all leaders elected".formatted(servedMs), begin, broker);
             assertThat(read(broker, PARTITIONS)).hasSize(PARTITIONS);
-            say("read one record of each", begin, broker);
+            say("read one record per partition", begin, broker);
         }
     }
 
@@ -75,7 +75,7 @@ class ManyPartitionsIT {
         }
     }
 
-    /// Creates so many partitions, waits until they are led, and puts one record into each.
+    /// Creates the partitions, waits until they have a leader, and writes one record to each.
     private static void fill(BrokerProcess broker, int partitions) throws Exception {
         long begin = System.nanoTime();
         try (var admin = admin(broker)) {
@@ -85,14 +85,14 @@ class ManyPartitionsIT {
                         .get();
             }
             say("created", begin, broker);
-            await("led")
+            await("all partitions have a leader")
                     .atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> allHold(admin, partitions, 0));
-            say("led", begin, broker);
+            say("all leaders elected", begin, broker);
         }
         produce(broker, partitions);
-        say("one record in each", begin, broker);
+        say("wrote one record per partition", begin, broker);
     }
 
     private static void produce(BrokerProcess broker, int partitions) throws Exception {
@@ -121,7 +121,7 @@ class ManyPartitionsIT {
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(all(partitions));
             var values = new ArrayList<String>();
-            await("read all")
+            await("all records")
                     .atMost(TIMEOUT)
                     .pollInSameThread()
                     .until(() -> {

@@ -1,5 +1,4 @@
-/// How much one node holds: partitions, files, memory.
+/// Capacity tests of a single node: partitions, file descriptors and memory.
 ///
-/// What lives here: tests that fill a broker and print figures. What it may touch: `chaos.run`,
-/// kafka-clients.
+/// The tests fill a broker and print measurements. They use `chaos.run` and kafka-clients.
 package io.moldau.chaos.scale;

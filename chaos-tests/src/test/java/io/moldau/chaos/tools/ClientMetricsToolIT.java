@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Clients are asked for their own metrics with the tool that Kafka has for it, which shows what it
-/// shows on the real Kafka 4.3.1.
+/// Manages a client metrics subscription with `kafka-client-metrics` and expects the same output as
+/// on Kafka 4.3.1.
 class ClientMetricsToolIT {
     private static final String ALTER =
             "--alter --name slow --metrics org.apache.kafka. --interval 1000 --match client_id=a.*";

@@ -17,23 +17,27 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/// Plays a script against a cluster whose nodes come and go.
+/// Runs a tool script against a cluster whose nodes the script kills and starts.
 ///
-/// Directives: `% kill ID`, `% start ID`, `% whole TOPIC` (all replicas in sync), `% without TOPIC
-/// ID` (that node in no ISR), `% leaderless TOPIC` wait until it is so.
+/// Directives:
+///
+/// - `% kill ID` and `% start ID` kill and start a node.
+/// - `% whole TOPIC` waits until all replicas are in the ISR.
+/// - `% without TOPIC ID` waits until the node is in no ISR.
+/// - `% leaderless TOPIC` waits until no partition has a leader.
 final class ClusterSession implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final StockTools tools;
     private final ClusterProcess cluster;
 
-    /// @param cluster not running yet; closed with the session
+    /// @param cluster a cluster that has not been started; it is closed with this runner
     ClusterSession(StockTools tools, ClusterProcess cluster) {
         this.tools = tools;
         this.cluster = cluster;
     }
 
-    /// Starts the cluster and waits until all its nodes are there.
+    /// Starts the cluster and waits until all nodes are registered.
     void start() {
         cluster.start();
         try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {

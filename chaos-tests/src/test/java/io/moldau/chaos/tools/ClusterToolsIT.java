@@ -3,8 +3,8 @@ package io.moldau.chaos.tools;
 import io.moldau.chaos.run.Acceptance;
 import org.junit.jupiter.api.Test;
 
-/// Three nodes of which some go and return, with Kafka's tools, against what the same tools showed
-/// on three nodes of the real Kafka 4.3.1.
+/// Runs Kafka's tools while nodes of a three-node cluster fail and return, and compares the output
+/// with that of three Kafka 4.3.1 nodes.
 class ClusterToolsIT {
     @Test
     void showReplicasAndLeadersAsKafkaDoes() {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The tutorial's compaction lab with the stock tools, against what the real Kafka 4.3.1 leaves:
-/// the offsets 1 to 6, and the old files on their way out.
+/// Runs a tutorial's compaction exercise with Kafka's tools and expects the same result as on Kafka
+/// 4.3.1: offsets 1 to 6 remain, and the old segment files are marked for deletion.
 class CompactionLabIT {
     private static final StockTools TOOLS = new StockTools("4.3.1");
     private static final String TOPIC = "bank-account";
@@ -43,10 +43,10 @@ class CompactionLabIT {
             var produced = System.nanoTime();
             await().until(() -> System.nanoTime() - produced > SEGMENT.toNanos());
 
-            produce(broker, "lee: 40000\n"); // It rolls the segment; what is closed is compacted.
+            produce(broker, "lee: 40000\n"); // Rolls the segment, so it can be compacted.
 
             var folder = broker.data().resolve(TOPIC + "-0");
-            await("old files put aside")
+            await("the old segment is marked as deleted")
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> names(folder).contains("00000000000000000000.log.deleted"));
             assertThat(consume(broker))

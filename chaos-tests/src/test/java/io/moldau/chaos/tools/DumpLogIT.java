@@ -23,8 +23,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kafka's own dump-log reads every kind of file that a partition's folder has here: users can
-/// leave as easily as they came.
+/// Checks that `kafka-dump-log` reads every type of file in a partition directory, so that users
+/// can take their data back to Kafka.
 class DumpLogIT {
     private static final long NOW = System.currentTimeMillis();
     private static final int EPOCH = 2;
@@ -73,7 +73,7 @@ class DumpLogIT {
             plain(log, 5);
             send(log, BERT, round, 0, 2);
             end(log, ANNA, 0, round % 2 == 0);
-            end(log, BERT, round + 1, true); // KIP-890: the marker raises the epoch.
+            end(log, BERT, round + 1, true); // KIP-890: the marker bumps the epoch.
         }
         send(log, BERT, 8, 0, 1);
     }

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The last step of an upgrade, as people take it who know Kafka.
+/// Finalizes an upgrade with `kafka-features`.
 class FeaturesToolIT {
     private static final String TOOL = "kafka-features";
     private static final String FEATURE = "moldau.version";
@@ -61,7 +61,8 @@ class FeaturesToolIT {
                 .formatted(FEATURE, NEWEST, level);
     }
 
-    /// What it says of our own feature, without the epoch.
+    /// Runs the tool and returns its output for `moldau.version`, without the epoch, followed by
+    /// the exit status.
     private static String shown(StockTools tools, BrokerProcess broker, String line) {
         var arguments =
                 Stream.concat(

@@ -14,22 +14,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// What the tools showed on the real Kafka, to compare with.
+/// Compares tool output with golden files that were recorded from Kafka.
 ///
-/// `-Dmoldau.golden.record=FOLDER` writes the answers down instead of comparing them.
+/// `-Dmoldau.golden.record=DIRECTORY` writes the output to golden files instead of comparing it.
 final class Goldens {
-    /// What a person reads to the end of the line; before it stands what a program may look for.
+    /// Matches the human-readable message at the end of a line. The text before it is what programs
+    /// may match on.
     private static final Pattern WORDING = Pattern.compile("(Exception:|command :|:) .*");
 
     private Goldens() {}
 
-    /// What one step of a script showed.
+    /// The output of one script step.
     record Shown(Step step, String text) {}
 
-    /// Compares what was shown with what Kafka shows, and writes both side by side for people.
+    /// Asserts that the output matches Kafka's, and writes a side-by-side report.
     ///
-    /// @param name of the file with Kafka's answers
-    /// @param report name of the report
+    /// @param name the name of the golden file
+    /// @param report the name of the report file
     static void judge(String name, String report, List<Shown> shown) {
         var record = System.getProperty("moldau.golden.record");
         if (record != null) {
@@ -39,12 +40,13 @@ final class Goldens {
         var golden = golden(name);
         var differences = differences(shown, golden);
         write(Acceptance.report(report + ".md"), sideBySide(name, shown, golden));
-        assertThat(differences).as("what differs from Kafka, by " + name).isEmpty();
+        assertThat(differences).as("differences from the golden file " + name).isEmpty();
     }
 
     private static final String RULE = "----\n";
 
-    /// Blocks in the order of the script: the step, then what it showed.
+    /// Formats a golden file: one block per step in script order, with the step's line followed by
+    /// its output.
     private static String text(List<Shown> shown) {
         var text = new StringBuilder();
         for (var one : shown) {
@@ -84,7 +86,7 @@ final class Goldens {
         return shown.text().strip().equals(expected.strip());
     }
 
-    /// The first line up to its sentence, and the exit status.
+    /// Reduces the output to the first line without its message, plus the exit status.
     private static String withoutWording(String text) {
         var lines = text.strip().lines().toList();
         return lines.isEmpty()
@@ -95,13 +97,13 @@ final class Goldens {
 
     private static String answerIn(String block, String line) {
         assertThat(block)
-                .as("the golden answers are for another script: record them anew")
+                .as("the golden file was recorded for a different script; record it again")
                 .startsWith(line + "\n");
         return block.substring(line.length() + 1).stripTrailing();
     }
 
     private static String sideBySide(String name, List<Shown> shown, List<String> golden) {
-        var text = new StringBuilder("# %s: Kafka 4.3.1 beside Moldau%n".formatted(name));
+        var text = new StringBuilder("# %s: Kafka 4.3.1 compared with Moldau%n".formatted(name));
         for (int i = 0; i < shown.size(); i++) {
             var one = shown.get(i);
             var expected = answerIn(golden.get(i), one.step().line());

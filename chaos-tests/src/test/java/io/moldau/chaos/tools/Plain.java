@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What a tool showed, without what differs from run to run: ids, times, addresses.
+/// Normalizes a tool's output by replacing what varies between runs: IDs, timestamps and addresses.
 final class Plain {
     private static final Pattern UUID =
             Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
@@ -18,12 +18,13 @@ final class Plain {
 
     private final Map<String, String> names;
 
-    /// @param names what is written in place of what, the first one first
+    /// @param names maps each string to its placeholder; the entries are applied in iteration order
     Plain(Map<String, String> names) {
         this.names = new LinkedHashMap<>(names);
     }
 
-    /// The lines that a person would look at, and the exit status if it is not zero.
+    /// Returns the output without stack traces and logging noise, followed by the exit status if it
+    /// is not zero.
     String text(Result result, Output output) {
         var text = result.output() + (output.withErrors() ? result.errors() : "");
         Stream<String> lines =

@@ -16,17 +16,17 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/// The retention lab of a Kafka course, with the stock tools: records that are kept for ten seconds
-/// are gone after ten seconds and the check interval, though nobody writes.
+/// Runs a Kafka course's retention exercise with Kafka's tools. With a retention of ten seconds,
+/// records are deleted after ten seconds plus the check interval, even if nothing more is produced.
 class RetentionLabIT {
     private static final int RETENTION_S = 10;
     private static final int CHECK_S = 1;
     private static final int DELETE_DELAY_S = 2;
 
-    /// How often files whose delay is over are removed.
+    /// The interval at which files are removed after their deletion delay.
     private static final int SWEEP_S = 5;
 
-    /// For a machine that is busy with other things.
+    /// Extra time for a busy machine.
     private static final int PATIENCE_S = 20;
 
     private static final TopicPartition LAB = new TopicPartition("lab", 0);
@@ -54,7 +54,7 @@ class RetentionLabIT {
             assertThat(offset(admin, OffsetSpec.earliest())).isZero();
             assertThat(offset(admin, OffsetSpec.latest())).isEqualTo(3);
 
-            await("records go")
+            await("the records are deleted")
                     .atMost(Duration.ofSeconds(RETENTION_S + CHECK_S + PATIENCE_S))
                     .until(() -> offset(admin, OffsetSpec.earliest()) == 3);
             var took = Duration.ofNanos(System.nanoTime() - begin);
@@ -67,11 +67,11 @@ class RetentionLabIT {
                             "",
                             "--topic lab --from-beginning --timeout-ms 2000");
             assertThat(read).isEmpty();
-            await("files go")
+            await("the segment files are removed")
                     .atMost(Duration.ofSeconds(DELETE_DELAY_S + SWEEP_S + PATIENCE_S))
                     .until(() -> names(folder).stream().noneMatch(n -> n.endsWith(".deleted")));
             System.out.printf(
-                    "retention.ms=%s s, check every %s s: gone %.1f s after the last record%n",
+                    "retention %s s, check interval %s s: deleted %.1f s after the last record%n",
                     RETENTION_S, CHECK_S, took.toMillis() / 1000.0);
 
             tool(broker, "kafka-console-producer", "four\n", "--topic lab");

@@ -7,18 +7,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Steps of a session at a terminal, one a line:
+/// Parses a script of terminal commands, with one step per line:
 ///
-/// - `$ TOOL ARG…` runs a tool; `< TEXT` lines after it are its input; at its end may stand `2>&1`,
-///   `| sort`, `| head N`
-/// - `~$ TOOL ARG…` the same, where a person's sentence may be worded in another way
-/// - `$ [NAME] TOOL ARG…` starts a tool that goes on
-/// - `% stop NAME…` ends such tools; what they wrote together, sorted
-/// - `% members GROUP N`, `% read GROUP`, `% restart KEY=VALUE` wait for N members, for a lag of 0;
-///   restart the broker
-/// - `# …` says what it is about
+/// - `$ TOOL ARG…` runs a tool. It may end with `2>&1`, `| sort` or `| head N`. Any following
+///   `< TEXT` lines are its standard input.
+/// - `~$ TOOL ARG…` does the same, but the wording of the message may differ from Kafka's.
+/// - `$ [NAME] TOOL ARG…` starts a tool in the background.
+/// - `% stop NAME…` stops background tools and yields their combined output, sorted.
+/// - `% members GROUP N` waits until the group has N members.
+/// - `% read GROUP` waits until the group's lag is 0.
+/// - `% restart KEY=VALUE` restarts the broker with that setting.
+/// - `# …` is a heading.
 ///
-/// `BROKER` stands for the address.
+/// `BROKER` is replaced by the bootstrap address.
 final class Script {
     private Script() {}
 
@@ -28,7 +29,7 @@ final class Script {
 
     record Heading(String line) implements Step {}
 
-    /// @param name of a tool that goes on, empty for one that ends
+    /// @param name the name of a background tool; empty for a foreground tool
     record Run(
             String line,
             boolean anyWording,
@@ -41,7 +42,7 @@ final class Script {
 
     record Directive(String line, List<String> words) implements Step {}
 
-    /// What of the output counts.
+    /// Selects the part of the output that is compared.
     record Output(boolean withErrors, boolean sorted, int linesMax) {}
 
     static List<Step> load(String resource) {

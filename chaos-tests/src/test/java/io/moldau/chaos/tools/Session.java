@@ -22,8 +22,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 
-/// Plays a script against one broker and writes down what a person would have seen, without what
-/// differs from run to run.
+/// Runs a tool script against a single broker and collects the normalized output of each step.
 final class Session implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private final StockTools tools;
@@ -122,7 +121,7 @@ final class Session implements AutoCloseable {
 
     private void awaitRead(String group) {
         try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
-            await(group + " has read all")
+            await(group + " has no lag")
                     .atMost(TIMEOUT)
                     .untilAsserted(() -> {
                         var positions =

@@ -16,11 +16,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
-/// The tools of one Kafka release, each run in a JVM of its own as its shell script would.
+/// Runs the command-line tools of one Kafka release, each in its own JVM, as its shell script
+/// would.
 public final class StockTools {
     private static final int TIMEOUT_S = 180;
 
-    /// Where the tools are, newest place first: they moved between releases.
+    /// The packages to search for a tool's main class, newest first. The tools moved between
+    /// releases.
     private static final List<String> PACKAGES =
             List.of(
                     "org.apache.kafka.tools.consumer.group",
@@ -62,7 +64,7 @@ public final class StockTools {
     private final Path jars;
     private final List<String> classes = new ArrayList<>();
 
-    /// @param release such as `4.3.1`, fetched by `clients/pom.xml`
+    /// @param release a version that `clients/pom.xml` downloads, such as `4.3.1`
     public StockTools(String release) {
         this.release = release;
         jars = Acceptance.client("kafka-tools-" + release);
@@ -81,10 +83,10 @@ public final class StockTools {
         }
     }
 
-    /// @param exitStatus -1 when the release has no such tool
+    /// @param exitStatus the exit status, or -1 if the release has no such tool
     public record Result(int exitStatus, String output, String errors) {}
 
-    /// One tool at work.
+    /// A running tool process.
     static final class Running {
         private final Process process;
         private final Path output;
@@ -101,7 +103,7 @@ public final class StockTools {
                 if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                     process.destroyForcibly();
                     throw new IllegalStateException(
-                            "tool does not end: " + Files.readString(output));
+                            "the tool did not exit: " + Files.readString(output));
                 }
                 return new Result(
                         process.exitValue(), Files.readString(output), Files.readString(errors));
@@ -114,16 +116,16 @@ public final class StockTools {
             }
         }
 
-        /// As Ctrl-C does.
+        /// Terminates the tool gracefully, like Ctrl-C, and waits for it to exit.
         Result stop() {
             process.destroy();
             return await();
         }
     }
 
-    /// Runs a tool to its end.
+    /// Runs a tool and waits for it to exit.
     ///
-    /// @param tool with or without `.sh`
+    /// @param tool the tool's name, with or without `.sh`
     public Result run(String tool, List<String> arguments, String input) {
         return has(tool)
                 ? start(tool, arguments, input).await()
@@ -167,7 +169,7 @@ public final class StockTools {
 
     private List<String> commandLine(String tool, List<String> arguments) {
         var line = new ArrayList<>(Acceptance.java("256m"));
-        // The second run of a release's tools starts in half the time.
+        // A class data sharing archive halves the startup time of later runs.
         var archive = Acceptance.work().resolve("tools-" + release + ".jsa");
         line.addAll(
                 List.of(

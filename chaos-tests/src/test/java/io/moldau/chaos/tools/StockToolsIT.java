@@ -8,9 +8,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Every command of the tutorials, with the tools of three releases, against what the same tools
-/// showed on the real Kafka 4.3.1. The releases side by side, each against a broker of its own: a
-/// tool's start is what takes the time.
+/// Runs every tutorial command with the tools of three Kafka releases and compares the output with
+/// that of the same tools against Kafka 4.3.1. The releases run in parallel, each with its own
+/// broker, because tool startup dominates the run time.
 @Execution(ExecutionMode.CONCURRENT)
 class StockToolsIT {
     private static final String SCRIPT = "/tools/tutorials.script";

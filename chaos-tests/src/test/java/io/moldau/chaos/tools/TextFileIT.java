@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// A text file through the stock console producer and consumer: the same lines, in the same order
-/// for each key.
+/// Sends a text file through Kafka's console producer and consumer, and expects the same lines in
+/// the same order per key.
 class TextFileIT {
     private static final int LINES = 100_000;
     private static final int KEYS = 500;

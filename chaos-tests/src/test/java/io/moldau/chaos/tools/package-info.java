@@ -1,7 +1,6 @@
-/// Kafka's own command-line tools, unmodified, against the broker; and the files that people start
-/// a broker with.
+/// Runs Kafka's unmodified command-line tools against the broker.
 ///
-/// What lives here: a runner for the tools of any release, scripts with the answers that the real
-/// Kafka 4.3.1 gave, and the tests that compare. What it may touch: `chaos.run`, processes,
-/// kafka-clients.
+/// The package contains a runner for the tools of any Kafka release, scripts with the output
+/// recorded from Kafka 4.3.1, and the tests that compare the two. The tests use `chaos.run`,
+/// processes and kafka-clients.
 package io.moldau.chaos.tools;

@@ -10,8 +10,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The board of `deploy/monitoring`, a panel to a line, as Grafana shows it where everything is
-/// chosen.
+/// Evaluates the dashboard in `deploy/monitoring` as Grafana would with every variable set to All.
+/// The JSON file must have one panel per line.
 final class Board {
     private static final String GREEN = "green";
     private static final Pattern TITLE = Pattern.compile("\"title\": \"([^\"]+)\"");
@@ -43,7 +43,7 @@ final class Board {
                                 .replaceAll("\\$\\w+", ".*"));
     }
 
-    /// The tiles that tell a person at a glance that something is wrong, and their colours.
+    /// Returns the color of each stat panel that is not green, keyed by title.
     Map<String, String> alarming(Prometheus prometheus) {
         var colours = new TreeMap<String, String>();
         panels.stream()

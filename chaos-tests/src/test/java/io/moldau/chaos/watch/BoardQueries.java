@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 
-/// What boards ask Prometheus, and what they must get of three nodes under load.
+/// The PromQL queries of dashboards, and their expected results for three nodes under load.
 final class BoardQueries {
-    /// What the panels of Strimzi's boards for Kafka, KRaft and the exporter count, and those of
-    /// Grafana's 7589. Where it is certain, the answer: each thing is told by one node alone.
+    /// Queries from Strimzi's Kafka, KRaft and Kafka Exporter dashboards and from Grafana
+    /// dashboard 7589. Where the result is deterministic, it follows the `=`; this also checks that
+    /// only one node reports each cluster-wide series.
     ///
-    /// Without a counterpart are `current_vote`, which Raft's library keeps to itself, and the
-    /// `raftchannelmetrics`, as nodes speak over one connection about metadata and records.
+    /// `current_vote` has no equivalent, because Ratis does not expose it. Neither do the
+    /// `raftchannelmetrics`, because metadata and records share one connection between nodes.
     private static final String OF_OTHERS =
             """
             count(kafka_server_replicamanager_leadercount)                              = 3

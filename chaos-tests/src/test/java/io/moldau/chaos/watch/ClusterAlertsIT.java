@@ -17,8 +17,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/// Three nodes that Prometheus scrapes. Under load the board has something to show, and no alert is
-/// raised; when two are killed and come back, each is raised for its cause and no other.
+/// Tests a three-node cluster that Prometheus scrapes. Under load, the dashboards have data and no
+/// alert fires. When two nodes are killed and restarted, each alert fires only for its cause.
 class ClusterAlertsIT {
     private static final int NODES = 3;
     private static final int AHEAD = 2;
@@ -89,12 +89,12 @@ class ClusterAlertsIT {
         prometheus.awaitFiring("MoldauUncleanLeader");
 
         cluster.node(AHEAD).start();
-        // It looks ten minutes back.
+        // This alert has a ten-minute window, so it is still firing.
         prometheus.awaitOnly("MoldauUncleanLeader");
         prometheus.assertSilentElse();
     }
 
-    /// What only one of the two replicas has.
+    /// Produces a record that only one of the two replicas receives.
     private static void send(String bootstrap) throws Exception {
         try (var producer =
                 new KafkaProducer<>(

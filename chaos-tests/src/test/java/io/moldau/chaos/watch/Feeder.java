@@ -13,10 +13,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Writes into one partition, more or less, and remembers from when each record is.
+/// Produces to one partition at an adjustable rate and tracks when each record was written.
 final class Feeder implements AutoCloseable {
-    /// @param writtenMs its timestamp
-    /// @param acknowledgedMs when it was certain to be there
+    /// @param writtenMs the record's timestamp
+    /// @param acknowledgedMs the time at which the record was acknowledged
     record Moments(long writtenMs, long acknowledgedMs) {}
 
     private final String bootstrap;
@@ -33,7 +33,7 @@ final class Feeder implements AutoCloseable {
         thread = Thread.ofPlatform().name("feeder").start(this::run);
     }
 
-    /// @param records in a second; 0 ends it
+    /// @param records the number of records per second; 0 stops the producer
     void feed(int records) {
         perSecond = records;
     }
@@ -66,7 +66,8 @@ final class Feeder implements AutoCloseable {
         }
     }
 
-    /// What was written, by offset. Whole after [#close].
+    /// Returns the times of the acknowledged records by offset. The result is complete after
+    /// [#close].
     Map<Long, Moments> written() {
         return Map.copyOf(byOffset);
     }

@@ -8,7 +8,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Somebody who sends as much as is taken, of what takes long to compress.
+/// Produces as fast as the broker accepts, with data that is expensive to compress.
 final class Flood implements AutoCloseable {
     private static final int RECORD_BYTES = 200_000;
     private static final int LETTERS = 16;
@@ -26,7 +26,7 @@ final class Flood implements AutoCloseable {
         thread = Thread.ofPlatform().name("flood").start(() -> send(topic));
     }
 
-    /// The producer lets it wait while too much is under way.
+    /// Sends in a loop. The producer blocks while its buffer is full.
     private void send(String topic) {
         var text = new Random(1).ints(RECORD_BYTES, 'a', 'a' + LETTERS).toArray();
         var record = new byte[RECORD_BYTES];

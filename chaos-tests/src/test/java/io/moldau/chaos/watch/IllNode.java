@@ -17,8 +17,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// A node in this process to which one thing after the other happens. It has two data directories
-/// and a listener with TLS.
+/// An in-process node into which a test injects one fault after another. It has two data
+/// directories and a TLS listener.
 final class IllNode implements AutoCloseable {
     private static final String SEGMENT_BYTES = Integer.toString(1 << 20);
 
@@ -54,7 +54,7 @@ final class IllNode implements AutoCloseable {
         node = BrokerNode.start(BrokerConfig.load(sources), new AheadClock());
     }
 
-    /// The system's, and ahead of it once time was let pass.
+    /// The system clock, with [#aheadMs] added to the wall-clock time.
     private final class AheadClock implements Clock {
         @Override
         public long wallMs() {
@@ -87,12 +87,12 @@ final class IllNode implements AutoCloseable {
         aheadMs = ms;
     }
 
-    /// Gives it a certificate for so many days.
+    /// Installs a certificate that is valid for `days` days.
     void certify(int days) throws Exception {
         Files.writeString(certificate(), authority.issue(days));
     }
 
-    /// Changes a bit in the oldest segment of the topic's first partition.
+    /// Flips a bit in the oldest segment of the topic's first partition.
     void damage(String topic) throws IOException {
         Path segment;
         try (var files =
@@ -123,14 +123,14 @@ final class IllNode implements AutoCloseable {
         }
     }
 
-    /// Starts it anew, and it wants `part` of what is free on its disk to stay free.
+    /// Restarts the node with `disk.min.free.bytes` set to `part` times the current free space.
     void keepFree(double part) throws IOException {
         node.close();
         long free = Files.getFileStore(folder).getUsableSpace();
         start(Map.of("disk.min.free.bytes", Long.toString((long) (free * part))));
     }
 
-    /// Its second disk is no longer there.
+    /// Simulates the failure of the second data directory by renaming it.
     void loseDisk() throws IOException {
         Files.move(directory("b"), directory("lost"));
     }

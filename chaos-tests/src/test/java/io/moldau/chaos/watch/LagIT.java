@@ -24,8 +24,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 
-/// How many seconds a group is behind, as the nodes of a cluster tell it, beside the age of the
-/// record that it has to read next.
+/// Compares a group's lag in seconds, as the nodes report it, with the actual age of the next
+/// record that the group has to consume.
 class LagIT {
     private static final String GROUP = "readers";
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -39,12 +39,13 @@ class LagIT {
     private ClusterProcess cluster;
     private KafkaConsumer<String, String> consumer;
 
-    /// What was told of a group between two moments.
+    /// The lag that was reported between `beginMs` and `endMs`.
     ///
-    /// @param next offset that the group has to read next
-    /// @param told the most that a node told; empty where none did
+    /// @param next the next offset that the group has to consume
+    /// @param told the highest lag that any node reported; empty if none did
     private record Sample(String phase, long beginMs, long endMs, long next, OptionalDouble told) {
-        /// How far from the truth, in seconds.
+        /// Returns the distance in seconds between the reported lag and the range of correct
+        /// values.
         double error(Map<Long, Feeder.Moments> written) {
             var record = written.get(next);
             boolean isThere = record != null && record.acknowledgedMs() <= beginMs;
@@ -83,19 +84,19 @@ class LagIT {
                 }
                 watch("steady load", 2, true);
                 feeder.feed(2_000);
-                watch("twenty times the load", 2, true);
+                watch("twentyfold load", 2, true);
                 feeder.feed(20);
-                watch("hardly any load", 2, true);
-                watch("the consumer stops", 3, false);
+                watch("low load", 2, true);
+                watch("consumer paused", 3, false);
                 cluster.node(LEADER).kill();
                 view.awaitLeader(PARTITION.topic(), 0, 1);
-                watch("another leads", 3, false);
+                watch("after leader failover", 3, false);
                 cluster.node(LEADER).start();
                 view.awaitFullIsr(PARTITION.topic());
                 view.admin().electLeaders(ElectionType.PREFERRED, Set.of(PARTITION)).all().get();
                 view.awaitLeader(PARTITION.topic(), 0, LEADER);
-                watch("the first leads again", 2, false);
-                watch("the consumer reads on", 2, true);
+                watch("preferred leader restored", 2, false);
+                watch("consumer resumed", 2, true);
             }
             assertThat(feeder.failures()).isEmpty();
             judge(feeder.written());
@@ -143,7 +144,7 @@ class LagIT {
             double lag = known.stream().mapToDouble(s -> s.told.getAsDouble()).max().orElse(-1);
             System.out.printf(
                     Locale.ROOT,
-                    "%-25s %3s of %3s times told, up to %.2f s behind, at most %.2f s from the truth%n",
+                    "%-25s %3s of %3s samples reported, max lag %.2f s, max error %.2f s%n",
                     phase,
                     known.size(),
                     all.size(),

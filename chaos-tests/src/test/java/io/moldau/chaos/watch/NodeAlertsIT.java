@@ -22,7 +22,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What happens to a single node, and the alert that Prometheus raises for it and for nothing else.
+/// Injects faults into a single node and checks that Prometheus fires the matching alert and no
+/// other.
 class NodeAlertsIT {
     private static final String TOPIC = "archive";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
@@ -52,7 +53,8 @@ class NodeAlertsIT {
 
                 node.damage(TOPIC);
                 prometheus.awaitFiring("MoldauLogDamaged");
-                // One that has not seen the node before the damage was found.
+                // A Prometheus that first scrapes the node after the corruption was detected must
+                // also alert.
                 var later = folder.resolve("watch-later");
                 try (var newcomer = new Prometheus(later, List.of(node.admin()))) {
                     newcomer.awaitOnly(
@@ -101,7 +103,8 @@ class NodeAlertsIT {
         }
     }
 
-    /// A single thread has all partitions, and compresses what somebody floods it with.
+    /// A single I/O thread serves all partitions and has to compress the output of a saturating
+    /// producer.
     @Test
     void aNodeWhoseThreadsHaveNoTimeLeftHasItsAlert() throws Exception {
         int adminPort = Acceptance.freePort();
@@ -132,7 +135,7 @@ class NodeAlertsIT {
         }
     }
 
-    /// Several segments.
+    /// Writes enough data to fill several segments.
     private static void fill(String bootstrap) {
         var settings = Map.<String, Object>of("bootstrap.servers", bootstrap);
         try (var producer =
@@ -144,7 +147,7 @@ class NodeAlertsIT {
         }
     }
 
-    /// Joins a group, says that it has read nothing yet, and does nothing more.
+    /// Joins a group, commits offset 0 and stops polling.
     private static KafkaConsumer<byte[], byte[]> member(String bootstrap, String group) {
         var settings = Map.<String, Object>of("bootstrap.servers", bootstrap, "group.id", group);
         var member =

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Assumptions;
 
-/// The Prometheus of this machine, with the settings and the rules of `deploy/monitoring`: only
-/// faster, and without their patience.
+/// Runs the installed Prometheus with the configuration and alert rules of `deploy/monitoring`, but
+/// with shorter intervals and `for` durations.
 final class Prometheus implements AutoCloseable {
     private static final String PROGRAM = "prometheus";
     private static final Duration SETTLES = Duration.ofSeconds(40);
@@ -46,9 +46,9 @@ final class Prometheus implements AutoCloseable {
     private final int port;
     private long beganNanos;
 
-    /// Begins to scrape. The test is skipped where there is no Prometheus.
+    /// Starts Prometheus. Skips the test if it is not installed.
     ///
-    /// @param addresses their operator's ports, HOST:PORT
+    /// @param addresses the nodes' admin endpoints, as HOST:PORT
     Prometheus(Path home, Collection<String> addresses) throws IOException {
         requireProgram();
         nodes = addresses.size();
@@ -63,7 +63,8 @@ final class Prometheus implements AutoCloseable {
         var rules = Files.readString(deployed.resolve("moldau-alerts.yml"));
         Files.writeString(
                 home.resolve("moldau-alerts.yml"), rules.replaceAll("for: \\w+", "for: 4s"));
-        // The first page takes longer than is waited here, as much has to be loaded for it.
+        // Warm up the endpoints: the first scrape loads many classes and would exceed the scrape
+        // timeout.
         addresses.forEach(node -> get("http://" + node + "/metrics"));
         process =
                 new ProcessBuilder(
@@ -78,7 +79,8 @@ final class Prometheus implements AutoCloseable {
         port = awaitPort(home.resolve("prometheus.log"));
     }
 
-    /// It takes a port by itself: one that was chosen here could be another's by now.
+    /// Reads the port from the log. Prometheus selects its own port, because one selected here
+    /// could be taken before it binds.
     private int awaitPort(Path log) {
         try {
             await("Prometheus")
@@ -92,7 +94,7 @@ final class Prometheus implements AutoCloseable {
                     .orElseThrow();
         } catch (ConditionTimeoutException | IOException e) {
             process.destroyForcibly();
-            throw new IllegalStateException("Prometheus does not start, see " + log, e);
+            throw new IllegalStateException("Prometheus did not start, see " + log, e);
         }
     }
 
@@ -101,12 +103,12 @@ final class Prometheus implements AutoCloseable {
                 Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                         .anyMatch(folder -> Files.isExecutable(Path.of(folder, PROGRAM)));
         if (!there) {
-            System.out.println("skipped: no prometheus on this machine");
+            System.out.println("skipped: prometheus is not installed");
         }
-        Assumptions.assumeTrue(there, "no prometheus on this machine");
+        Assumptions.assumeTrue(there, "prometheus is not installed");
     }
 
-    /// What the query gives at this moment: its values, without those that are no number.
+    /// Returns the current values of the query, excluding NaN.
     List<Double> values(String query) {
         return VALUE.matcher(ask(query))
                 .results()
@@ -151,13 +153,14 @@ final class Prometheus implements AutoCloseable {
         return alertsOf("ALERTS{alertstate=\"firing\"}");
     }
 
-    /// Waits until it knows all nodes, and listens for alerts from then on, for a while here.
+    /// Waits until all nodes have been scraped and no alert fires, starts tracking alerts, and
+    /// asserts that none fires during eight more scrapes.
     ///
-    /// Rules are looked at before the first nodes are, which is nothing to those that wait a
-    /// minute.
+    /// Rules are evaluated before the first scrape, so an alert can fire briefly at startup. With
+    /// the deployed `for` durations it does not.
     void listen() {
         awaitScrapes(1);
-        await("silence")
+        await("no other alerts")
                 .atMost(SETTLES)
                 .pollInterval(LOOKS)
                 .untilAsserted(() -> assertThat(firing()).isEmpty());
@@ -166,7 +169,7 @@ final class Prometheus implements AutoCloseable {
         assertSilentElse();
     }
 
-    /// @param count of each node, since the start
+    /// @param count the number of successful scrapes of each node since the start
     private void awaitScrapes(double count) {
         await("scrapes")
                 .atMost(SETTLES)
@@ -176,7 +179,7 @@ final class Prometheus implements AutoCloseable {
                         values(SCRAPED).stream().filter(times -> times >= count).count() == nodes);
     }
 
-    /// Of all alerts only those have fired by now, at any moment, that were expected.
+    /// Asserts that exactly the expected alerts have fired at any time since [#listen()].
     void assertSilentElse() {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos);
         assertThat(
@@ -186,7 +189,7 @@ final class Prometheus implements AutoCloseable {
                 .isEqualTo(expected);
     }
 
-    /// Waits until these fire, and looks that none has that was never expected.
+    /// Waits until these alerts fire, and asserts that no unexpected alert has fired.
     void awaitFiring(String... alerts) {
         expected.addAll(List.of(alerts));
         await("alerts")
@@ -196,9 +199,9 @@ final class Prometheus implements AutoCloseable {
         assertSilentElse();
     }
 
-    /// Waits until only these fire.
+    /// Waits until exactly these alerts are firing.
     void awaitOnly(String... alerts) {
-        await("silence")
+        await("no other alerts")
                 .atMost(SETTLES)
                 .pollInterval(LOOKS)
                 .untilAsserted(() -> assertThat(firing()).containsExactlyInAnyOrder(alerts));

@@ -1,6 +1,5 @@
-/// What those see who watch a cluster: alerts, boards, and how far groups are behind.
+/// Monitoring tests: alerts, dashboards and consumer lag.
 ///
-/// What lives here: tests in which a real Prometheus scrapes real nodes. What it may touch:
-/// `chaos.run`, `chaos.load`, the view of `chaos.cluster`, kafka-clients, and a node in the test's
-/// own process.
+/// A real Prometheus scrapes real nodes. The tests use `chaos.run`, `chaos.load`, the admin view of
+/// `chaos.cluster`, kafka-clients and an in-process node.
 package io.moldau.chaos.watch;
