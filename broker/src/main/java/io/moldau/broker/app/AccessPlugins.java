@@ -70,7 +70,7 @@ final class AccessPlugins implements AutoCloseable {
         return config.find(setting).map(name -> plugins.create(setting, name, type)).orElse(null);
     }
 
-    /// @param config with the node id
+    /// @param config the settings, including the node id
     /// @throws InvalidSettingException if a plug-in rejects the configuration
     void configure(BrokerConfig config) {
         if (authorizerPlugin != null) {

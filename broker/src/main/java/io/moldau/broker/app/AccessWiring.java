@@ -30,8 +30,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The access control that the settings ask for, if they do. Without it nothing stands between a
-/// request and its handler.
+/// Sets up the authorization that the settings configure. Without an authorizer, requests go
+/// directly to their handlers.
 final class AccessWiring {
     private static final String USER = KafkaPrincipal.USER_TYPE + ":";
 
@@ -89,11 +89,11 @@ final class AccessWiring {
         if (!image.accessRules().isEmpty()) {
             LOGGER.atWarn()
                     .log(
-                            "the ACLs in the cluster's metadata do not apply on this node: its authorizer plug-in decides");
+                            "the ACLs in the cluster metadata do not apply on this node: it uses an authorizer plug-in");
         }
     }
 
-    /// Older versions accepted these ACLs.
+    /// Logs stored ACLs that can never match. Older versions accepted such ACLs.
     private static void logIneffectiveAcls(ClusterImage image) {
         image.accessRules().inOrder().stream()
                 .filter(acl -> AclValidation.problem(acl).isPresent())

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The admin port of this node, if it has one. It opens before the node waits for other nodes, so
+/// The optional admin endpoint of this node. It opens before the node waits for other nodes, so
 /// that a liveness probe does not restart a node that is only waiting.
 final class AdminPort implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AdminPort.class);
@@ -28,8 +28,8 @@ final class AdminPort implements AutoCloseable {
         this.config = config;
     }
 
-    /// Opens the port. The default port is opened in the background: it must neither slow the start
-    /// nor keep a second node on the same machine from starting.
+    /// Opens the endpoint. The default port is bound in the background: it must neither delay
+    /// startup nor prevent a second node on the same machine from starting.
     ///
     /// @throws StartupException if `admin.listen` is set and cannot be bound
     static AdminPort open(BrokerConfig config) {
@@ -40,14 +40,14 @@ final class AdminPort implements AutoCloseable {
         } else if (!cluster.join().isEmpty()) {
             port.bindInBackground();
         } else {
-            var _ = port.node.thenRun(port::bindInBackground); // A lone node waits for no other.
+            var _ = port.node.thenRun(port::bindInBackground); // A standalone node never waits.
         }
         return port;
     }
 
-    /// Serves all routes from now on.
+    /// Starts serving all routes.
     ///
-    /// @return this port, which must be closed before the parts that `view` reads
+    /// @return this endpoint, which must be closed before the components that `view` reads
     AdminPort serve(NodeView view) {
         node.complete(view);
         return this;
@@ -59,7 +59,7 @@ final class AdminPort implements AutoCloseable {
         } catch (UncheckedIOException e) {
             throw new StartupException(
                     ExitReason.ADDRESS_IN_USE,
-                    "The operator's port %s cannot be opened: %s. Free it, or let admin.listen name another one."
+                    "The admin endpoint cannot listen on %s: %s. Free the port, or set admin.listen to another address."
                             .formatted(at, e.getCause().getMessage()),
                     e);
         }
@@ -79,7 +79,7 @@ final class AdminPort implements AutoCloseable {
             LOGGER.atInfo()
                     .addKeyValue("admin.listen", at)
                     .addKeyValue("why", e.getCause().getMessage())
-                    .log("no operator's port: the default one is taken");
+                    .log("admin endpoint disabled: cannot bind the default port");
         }
     }
 

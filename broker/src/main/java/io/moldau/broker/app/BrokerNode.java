@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /// One running node.
 ///
-/// It starts from the inside out (directories, quorum, partitions, groups, sockets) and stops the
-/// other way round, so that nothing is asked of what is not there.
+/// Components start in dependency order (directories, quorum, partitions, groups, sockets) and stop
+/// in reverse order, so that none calls a component that is not running.
 public final class BrokerNode implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerNode.class);
 
@@ -64,15 +64,15 @@ public final class BrokerNode implements AutoCloseable {
         this.clock = clock;
     }
 
-    /// Starts a node; when this returns it serves.
+    /// Starts a node and returns when it serves requests.
     ///
-    /// @throws StartupException it cannot, with one sentence for the operator; nothing is left open
+    /// @throws StartupException if the node cannot start; nothing is left open
     public static BrokerNode start(BrokerConfig config, Clock clock) {
         return start(config, List.of(), clock, () -> {});
     }
 
-    /// @param users made if they are not there
-    /// @param answers runs just before the first client is let in
+    /// @param users the users to create if they do not exist
+    /// @param answers runs just before the client listeners are bound
     public static BrokerNode start(
             BrokerConfig config, List<UserImage> users, Clock clock, Runnable answers) {
         var node = new BrokerNode(config, clock);
@@ -97,7 +97,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private void open(Runnable answers) {
-        // First of all: nothing else has to be opened to learn that a certificate is not fit.
+        // Runs first, so that an invalid certificate is reported before anything else is opened.
         boolean isKnown = ClusterPart.isKnown(config);
         var security = opened(ClientSecurity.open(config, () -> quorum.image(), isKnown, clock));
         accessPlugins = opened(new AccessPlugins(config));
@@ -208,14 +208,15 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    /// A node alone serves its clients already; nobody waits for its port for other nodes.
+    /// Opens the port between nodes in the background. A standalone node already serves its clients
+    /// and does not need that port to do so.
     private void openToOthersLater() {
         var opening =
                 Thread.ofPlatform()
                         .name("cluster-port")
                         .daemon(true)
                         .start(() -> cluster.openToOthers().ifPresent(duties::begin));
-        // What it opens must not be forgotten by a stop that comes just then.
+        // A concurrent shutdown must wait for the thread, or it would leak what the thread opens.
         opened.push(opening::join);
     }
 
@@ -332,7 +333,7 @@ public final class BrokerNode implements AutoCloseable {
                 groups.obey(groupSettings(settings));
             }
         });
-        groups.obey(groupSettings(settings)); // Changed meanwhile, perhaps.
+        groups.obey(groupSettings(settings)); // The settings may have changed meanwhile.
         quorum.onPublished(groups);
         return groups;
     }
@@ -347,7 +348,8 @@ public final class BrokerNode implements AutoCloseable {
                         settings.logConfig(Topic.GROUP_METADATA_TOPIC_NAME).maxMessageBytes());
     }
 
-    /// Without it the node's own files count for less than they should, until its next start.
+    /// Reports the node's static settings to the cluster. If this fails, the cluster ignores them
+    /// when it determines the common settings, until the node's next start.
     private void report(ConfigService settings) {
         for (var command : settings.reports()) {
             var _ =
@@ -355,7 +357,7 @@ public final class BrokerNode implements AutoCloseable {
                             .exceptionally(failed -> {
                                 LOGGER.atWarn()
                                         .setCause(failed)
-                                        .log("could not tell the cluster this node's settings");
+                                        .log("failed to report this node's settings to the cluster");
                                 return null;
                             });
         }
@@ -369,7 +371,7 @@ public final class BrokerNode implements AutoCloseable {
         return config.nodeId();
     }
 
-    /// The nodes of the cluster at this moment, and this one's part.
+    /// Returns the current members of the cluster and this node's role in it.
     public ClusterSummary cluster() {
         return cluster.summary();
     }
@@ -382,23 +384,25 @@ public final class BrokerNode implements AutoCloseable {
         return config.logDirs();
     }
 
-    /// The listeners with their actual ports.
+    /// Returns the listeners with their actual ports.
     public List<BoundListener> listeners() {
         return endpoint.listeners();
     }
 
-    /// What clients are told on each listener: the advertised address, or none where they are told
-    /// the one that they dialled.
+    /// Returns the advertised endpoint of each listener. The host is empty if a client is given the
+    /// address that it connected to.
     public List<NodeEndpoint> addresses() {
         return quorum.image().nodes().get(nodeId()).endpoints();
     }
 
-    /// Completes, with one sentence, when the node cannot go on and its process must stop.
+    /// Returns a future that completes with a message when a fatal error requires the process to
+    /// stop.
     public CompletableFuture<String> failure() {
         return failure;
     }
 
-    /// Stops in order; what was acknowledged is as durable as its topic asked for.
+    /// Performs a clean shutdown. Acknowledged records are as durable as their topic's settings
+    /// require.
     @Override
     public void close() {
         if (duties != null) {
@@ -407,8 +411,8 @@ public final class BrokerNode implements AutoCloseable {
         closeParts();
     }
 
-    /// Stops as a killed process does in the eyes of the other nodes: its port for them goes first,
-    /// and no partition is handed over.
+    /// Stops so that other nodes observe a crash: the port between nodes closes first, and no
+    /// leadership is transferred.
     public void vanish() {
         cluster.link().ifPresent(peers -> peers.server().close());
         closeParts();
@@ -420,7 +424,7 @@ public final class BrokerNode implements AutoCloseable {
             try {
                 part.close();
             } catch (Exception e) {
-                LOGGER.atError().setCause(e).log("a part did not stop cleanly");
+                LOGGER.atError().setCause(e).log("failed to close a component");
             }
         }
     }

@@ -15,19 +15,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// How clients come in.
+/// The TLS and SASL state of the client listeners.
 ///
-/// @param listeners what each listener asks of them, in the order of the settings
-/// @param tokens those that they may come with
-/// @param certificates those that they are shown
+/// @param listeners the state of each listener, in the order of the `listeners` setting
+/// @param tokens the delegation tokens that clients can authenticate with
+/// @param certificates monitors the certificates that the node presents
 record ClientSecurity(
         List<LiveSecurity> listeners, DelegationTokens tokens, CertificateWatch certificates)
         implements AutoCloseable {
 
-    /// @param image not asked before somebody comes
-    /// @param mayBeChanged whether the cluster may have other settings for this node, by which its
-    ///   listeners can serve where they cannot by these
-    /// @throws InvalidSettingException nobody could come in on one of them
+    /// @param image is not called before the first client connects
+    /// @param mayBeChanged whether the cluster may have dynamic settings for this node; if so, a
+    ///     listener whose static settings are invalid is configured later, by [#follow]
+    /// @throws InvalidSettingException if the settings of a listener are invalid
     static ClientSecurity open(
             BrokerConfig config, Supplier<ClusterImage> image, boolean mayBeChanged, Clock clock) {
         SecurityProviders.install(config);
@@ -54,17 +54,18 @@ record ClientSecurity(
                 listeners, tokens, CertificateWatch.start(listeners, nodesCertificate, clock));
     }
 
-    /// Goes by the settings in force from now on. Where a listener cannot serve by them, what the
-    /// node was started with holds.
+    /// Applies the current settings and all later changes. A listener for which they are invalid
+    /// uses the static settings.
     ///
-    /// @throws InvalidSettingException it cannot by either
+    /// @throws InvalidSettingException if both are invalid for a listener
     void follow(ConfigService settings) {
         listeners.forEach(listener -> listener.take(settings.current()));
         settings.onBrokerConfigChanged(certificates::take);
-        certificates.take(settings.current()); // Changed meanwhile, perhaps.
+        certificates.take(settings.current()); // The settings may have changed meanwhile.
     }
 
-    /// Why a listener could not serve by these settings.
+    /// Returns the reason why these settings are invalid for a listener, or empty if they are valid
+    /// for all.
     Optional<String> refusal(BrokerConfig config) {
         return listeners.stream()
                 .flatMap(listener -> listener.refusal(config).stream())

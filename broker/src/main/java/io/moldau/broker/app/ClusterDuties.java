@@ -28,19 +28,20 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the node does for and with the others: it is known to them, keeps replicas with them, and
-/// is their controller while it leads the quorum.
+/// The services that involve other nodes: the session with the controller, partition replication,
+/// and the controller itself, which is active while this node leads the quorum.
 final class ClusterDuties implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterDuties.class);
 
-    /// Longest that a stop waits for others to take over what this node leads.
+    /// The maximum time that a controlled shutdown waits for leadership to move.
     private static final long HAND_OVER_MS_MAX = 20_000;
 
-    /// An election takes less.
+    /// Longer than a quorum election takes.
     private static final long LEADERLESS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    /// For so long after others lead, clients are still told here who does. A client that is told
-    /// goes there at once; one whose connection breaks backs off first, and then has to ask.
+    /// How long the node keeps serving after leadership has moved. A client that receives the new
+    /// leader in a response switches at once; one whose connection closes backs off and then
+    /// refreshes its metadata.
     private static final long DRAIN_MS = 300;
 
     private static final long LOOK_MS = 5;
@@ -58,8 +59,8 @@ final class ClusterDuties implements AutoCloseable {
     private boolean registered;
     private Replication replication;
 
-    /// @param settings those in force: a controller goes by what they are when it takes office
-    /// @param failure completed when the cluster has no place for this process any more
+    /// @param settings the dynamic settings, which the controller reads when it becomes active
+    /// @param failure completed when the cluster rejects this incarnation of the node
     ClusterDuties(
             BrokerConfig config,
             ConfigService settings,
@@ -92,8 +93,8 @@ final class ClusterDuties implements AutoCloseable {
                 config.getLong("cluster.upgrade.finalize.after.ms"));
     }
 
-    /// Takes part with other nodes from now on: leads and follows partitions together with them,
-    /// and keeps their sessions while it is the controller.
+    /// Enables replication with other nodes, and serves their sessions while this node is the
+    /// controller.
     void begin(ClusterPart.PeerLink peers) {
         link = Optional.of(peers);
         var clusterId = (Supplier<String>) () -> quorum.image().clusterId();
@@ -101,8 +102,9 @@ final class ClusterDuties implements AutoCloseable {
         replicate();
     }
 
-    /// Not before the registration: until then the metadata here may show this node's former life,
-    /// and as the leader that it was it would have others cut what it lost itself.
+    /// Replication must not start before the registration. Until then the local metadata may show
+    /// the previous incarnation as a leader, and followers would truncate records that this node
+    /// has lost.
     private synchronized void onRegistered() {
         registered = true;
         replicate();
@@ -144,9 +146,10 @@ final class ClusterDuties implements AutoCloseable {
         }
     }
 
-    /// Tells the cluster where this node is reached, and returns when it is known and counted on.
+    /// Registers the node's endpoints with the cluster, and returns when the registration is
+    /// complete.
     ///
-    /// @throws StartupException the cluster has no place for the node
+    /// @throws StartupException if the cluster rejects the node
     void register(Registration registration) {
         var refused = new CompletableFuture<Void>();
         session =
@@ -161,7 +164,7 @@ final class ClusterDuties implements AutoCloseable {
                             refused.completeExceptionally(
                                     new StartupException(
                                             ExitReason.FAILURE,
-                                            "the cluster refused this node: " + why));
+                                            "the cluster rejected this node: " + why));
                             failure.complete(why);
                         });
         quorum.onPublished((before, after) -> {
@@ -181,7 +184,7 @@ final class ClusterDuties implements AutoCloseable {
         }
     }
 
-    /// How far the others have come.
+    /// Returns a view of how far the metadata has propagated to the other nodes.
     Visibility visibility() {
         return new Visibility() {
             @Override
@@ -210,8 +213,8 @@ final class ClusterDuties implements AutoCloseable {
         return node.id() != config.nodeId() && !node.fenced();
     }
 
-    /// Lets others lead what this node leads, as far as there are others: the partitions first, and
-    /// then the quorum. While this goes on, its clients are served.
+    /// Performs a controlled shutdown if other nodes are alive: transfers partition leadership
+    /// first, and then quorum leadership. Clients are served meanwhile.
     void handOver(boolean hasClients) {
         var open = session;
         if (open != null
@@ -223,7 +226,8 @@ final class ClusterDuties implements AutoCloseable {
         }
     }
 
-    /// Where nobody leads the quorum any more, as when all nodes stop at once, nobody takes over.
+    /// Waits for the leadership transfer. Stops waiting if the quorum stays without a leader, as
+    /// when all nodes stop at once.
     private void awaitHandOver(CompletableFuture<Void> handedOver, long drainMs) {
         long ledAtNanos = System.nanoTime();
         try {
@@ -231,7 +235,7 @@ final class ClusterDuties implements AutoCloseable {
                 if (quorum.leaderId().isPresent()) {
                     ledAtNanos = System.nanoTime();
                 } else if (System.nanoTime() - ledAtNanos > LEADERLESS_NANOS_MAX) {
-                    LOGGER.atInfo().log("stops without handing over: nobody is left to ask");
+                    LOGGER.atInfo().log("skipping controlled shutdown: the metadata quorum has no leader");
                     return;
                 }
                 TimeUnit.MILLISECONDS.sleep(LOOK_MS);

@@ -38,15 +38,17 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node among the others: its port for them, its place in the cluster, its part of the quorum.
+/// This node's membership of its cluster: the port between nodes, bootstrap or join, and the local
+/// member of the metadata quorum.
 ///
-/// A node alone opens its port last, when its clients are served already: others may then join it.
+/// A standalone node opens the port last, when it already serves clients. Other nodes can then join
+/// it.
 final class ClusterPart implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterPart.class);
     private static final String QUORUM_FOLDER = "quorum";
     private static final int FIRST_NODE_ID = 1;
 
-    /// How long Java may believe what it was told about a host's name: nodes move.
+    /// The JVM's DNS cache TTL. It is short because the addresses of nodes change.
     private static final String NAMES_KEPT_S = "3";
 
     private static final String UNKNOWN_NAMES_KEPT_S = "1";
@@ -69,10 +71,10 @@ final class ClusterPart implements AutoCloseable {
     private volatile MetadataQuorum quorum;
     private volatile Peer self;
 
-    /// What the node's data and settings ask for.
+    /// The ids that the node's data directories or settings require.
     private record Asked(OptionalInt nodeId, Optional<String> clusterId) {}
 
-    /// The way to other nodes, and theirs to this one.
+    /// The server for inbound connections from other nodes, and the outbound channels to them.
     record PeerLink(PeerServer server, PeerChannels channels) {}
 
     private ClusterPart(
@@ -102,10 +104,10 @@ final class ClusterPart implements AutoCloseable {
     }
 
     /// Returns when the node belongs to a cluster and has caught up with its metadata. A node that
-    /// is to found a cluster with others waits for them as long as it takes.
+    /// bootstraps a cluster with other nodes waits for them without a timeout.
     ///
-    /// @param identity whose the data directories are, if anyone's
-    /// @param failure completed when the node cannot go on
+    /// @param identity the identity stored in the data directories; empty for a new node
+    /// @param failure completed on a fatal error
     static ClusterPart start(
             BrokerConfig config,
             ClusterPlan plan,
@@ -141,7 +143,8 @@ final class ClusterPart implements AutoCloseable {
         }
     }
 
-    /// Whether the node was started before, so that the cluster may have other settings for it.
+    /// Returns true if the node was started before, so that the cluster may have dynamic settings
+    /// for it.
     static boolean isKnown(BrokerConfig config) {
         return Files.exists(quorumDirectory(config));
     }
@@ -193,7 +196,7 @@ final class ClusterPart implements AutoCloseable {
 
     private void openPort() {
         var peers = PeerPort.open(config, own);
-        // They close after the quorum, whichever was opened first.
+        // These close after the quorum, regardless of which was opened first.
         opened.addLast(peers.channels());
         opened.addLast(peers.server());
         link = Optional.of(peers);
@@ -215,7 +218,7 @@ final class ClusterPart implements AutoCloseable {
         MembershipCheck.check(clusterId, directoryId, own.named(), link.get().channels());
     }
 
-    /// Looks for the cluster, or founds it with the others.
+    /// Discovers an existing cluster, or bootstraps one with the other nodes.
     private void gather() {
         var peers = link.orElseThrow();
         var question =
@@ -280,7 +283,8 @@ final class ClusterPart implements AutoCloseable {
                 new Greeting.Formed(formation(), members, running != null && running.isLeader()));
     }
 
-    /// What the cluster began with; a node that began alone began with itself.
+    /// Returns the cluster's initial membership. For a node that started standalone, that is the
+    /// node itself.
     private Formation formation() {
         return stored.place()
                 .map(Place::formation)
@@ -339,8 +343,8 @@ final class ClusterPart implements AutoCloseable {
         }
     }
 
-    /// A node that was alone writes down that it will not be: its next start must open its port
-    /// first.
+    /// Persists the membership before the first node joins a standalone node. From then on, startup
+    /// must open the port between nodes first.
     private void noLongerAlone() {
         synchronized (opened) {
             if (stored.place().isEmpty()) {
@@ -357,10 +361,10 @@ final class ClusterPart implements AutoCloseable {
         }
     }
 
-    /// Lets others join a node that is alone, now that its clients are served. Without the port
-    /// that it was not asked to have, it goes on alone.
+    /// Opens the port between nodes of a standalone node, so that other nodes can join. The port
+    /// was not configured explicitly, so the node continues standalone if it cannot be bound.
     ///
-    /// @return the port, if it could be opened
+    /// @return the link, or empty if the port could not be opened
     Optional<PeerLink> openToOthers() {
         try {
             openPort();
@@ -368,7 +372,7 @@ final class ClusterPart implements AutoCloseable {
             LOGGER.atInfo()
                     .addKeyValue("address", settings.listen())
                     .addKeyValue("reason", taken.getMessage())
-                    .log("others cannot join this node");
+                    .log("cannot open the port between nodes; other nodes cannot join this node");
             closedToOthers = true;
             return Optional.empty();
         }
@@ -391,7 +395,7 @@ final class ClusterPart implements AutoCloseable {
                 closedToOthers ? Optional.empty() : Optional.of(self.address()));
     }
 
-    /// The settings that the node runs with, see [ClusterPlan#config].
+    /// Returns the effective settings; see [ClusterPlan#config].
     BrokerConfig config() {
         return config;
     }
@@ -412,17 +416,17 @@ final class ClusterPart implements AutoCloseable {
         return directoryId;
     }
 
-    /// Under which others reach this node, or would.
+    /// Returns the advertised address of the port between nodes, even if the port is not open.
     PeerAddress address() {
         return self.address();
     }
 
-    /// Empty while the node's port for others is not open.
+    /// Returns empty while the port between nodes is not open.
     Optional<PeerLink> link() {
         return link;
     }
 
-    /// Empty while the node's port for others is not open.
+    /// Returns empty while the port between nodes is not open.
     Optional<MembershipService> membership() {
         return Optional.ofNullable(service);
     }
@@ -433,7 +437,7 @@ final class ClusterPart implements AutoCloseable {
             try {
                 opened.pop().close();
             } catch (Exception e) {
-                LOGGER.atError().setCause(e).log("a part between nodes did not stop cleanly");
+                LOGGER.atError().setCause(e).log("failed to close a cluster component");
             }
         }
     }

@@ -11,22 +11,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Which cluster a node will belong to, in which role and on which port.
+/// Determines which cluster a node will belong to, in which role and on which port.
 ///
-/// This is the one place that enforces that settings which describe a cluster never found a cluster
-/// of one. Both the start and `moldau check` use it; it writes nothing and opens no connection.
+/// This class alone enforces that settings which describe a multi-node cluster never bootstrap a
+/// single-node cluster. Both startup and `moldau check` use it; it writes nothing and opens no
+/// connection.
 ///
-/// @param config the settings that the node runs with
-/// @param stored what the data directory says; empty for a new node
-/// @param unmetSettings settings that imply other nodes and have no effect, because the data
-///   directory was created without them being applied
+/// @param config the effective settings
+/// @param stored the cluster recorded in the data directory; empty for a new node
+/// @param unmetSettings settings that imply other nodes but have no effect, because they were not
+///     applied when the data directory was created
 public record ClusterPlan(
         BrokerConfig config, Optional<StoredCluster> stored, Optional<String> unmetSettings) {
 
     /// Reads the node's metadata directory and plans the start.
     ///
-    /// @throws InvalidSettingException the node is new and its settings cannot give it a cluster
-    /// @throws StartupException the metadata directory cannot be read
+    /// @throws InvalidSettingException if the node is new and can neither bootstrap nor join a
+    ///     cluster with these settings
+    /// @throws StartupException if the metadata directory cannot be read
     public static ClusterPlan of(BrokerConfig config) {
         return of(config, StoredCluster.read(config));
     }
@@ -49,9 +51,10 @@ public record ClusterPlan(
                 effective, stored, implied.filter(_ -> effective.cluster().join().isEmpty()));
     }
 
-    /// Earlier releases ignored the controller addresses. A node that they founded alone must not
-    /// contact the named nodes, which are separate clusters with possibly the same cluster id. A
-    /// node that others joined on the default port must stay on that port.
+    /// Earlier releases ignored the controller addresses. A node that they bootstrapped as a
+    /// single-node cluster must not contact the named nodes, which are separate clusters with
+    /// possibly the same cluster id. A node that other nodes joined on the default port must stay
+    /// on that port.
     private static boolean predatesSettings(
             BrokerConfig config, StoredCluster stored, boolean impliesOthers) {
         if (stored.port().isEmpty()) {
@@ -61,21 +64,15 @@ public record ClusterPlan(
                 && config.cluster().listen().port() != ClusterConfig.DEFAULT_PORT;
     }
 
-    /// The error to report if the node turns out to be the only member of its cluster.
+    /// Returns the error to report if the node turns out to be the only member of its cluster.
     public Optional<String> errorIfAlone() {
         return unmetSettings.map(settings ->
-                ("%s describes a cluster of several nodes, but the data directory %s was founded as"
-                                + " a cluster of one and is opened as such. Other nodes that were"
-                                + " started this way are separate clusters with their own topics,"
-                                + " even if the cluster id is the same. To get one cluster, keep"
-                                + " one node, copy the records that you need from the others, and"
-                                + " restart those with empty data directories and MOLDAU_JOIN set"
-                                + " to the kept node's HOST:%s.")
+                ("%s describes a cluster of several nodes, but the data directory %s was bootstrapped as a single-node cluster and is opened as such. Other nodes that were started this way are separate clusters with their own topics, even if the cluster id is the same. To get one cluster, keep one node, copy the records that you need from the others, and restart those with empty data directories and MOLDAU_JOIN set to the kept node's HOST:%s.")
                         .formatted(
                                 settings, config.metadataDir(), config.cluster().listen().port()));
     }
 
-    /// Sentences for an operator: the role and the cluster.
+    /// Describes the role and the cluster for an operator.
     public List<String> describe() {
         var cluster = config.cluster();
         var lines = new ArrayList<String>();
@@ -95,14 +92,14 @@ public record ClusterPlan(
     private String forms(ClusterConfig cluster) {
         String id = config.clusterId().map(" (cluster id %s)"::formatted).orElse("");
         if (cluster.join().isEmpty()) {
-            return "Founds a cluster of one%s, which other nodes may join.".formatted(id);
+            return "Bootstraps a single-node cluster%s, which other nodes may join.".formatted(id);
         }
         String nodes =
                 cluster.join().stream().map(HostPort::toString).collect(Collectors.joining(", "));
         return config.role() == NodeRole.BROKER
-                ? "Waits for the cluster%s at %s (%s) and joins it; never founds one."
+                ? "Waits for the cluster%s at %s (%s) and joins it; never bootstraps one."
                         .formatted(id, nodes, cluster.joinSetting())
-                : "Joins the cluster%s at %s (%s), or founds it once all of them respond."
+                : "Joins the cluster%s at %s (%s), or bootstraps it once all of them respond."
                         .formatted(id, nodes, cluster.joinSetting());
     }
 }

@@ -4,10 +4,10 @@ import io.moldau.peer.PeerAddress;
 import java.util.List;
 import java.util.Optional;
 
-/// A node's cluster in a few words.
+/// A summary of a node's cluster.
 ///
-/// @param nodeIds of all nodes that are known, in order
+/// @param nodeIds the ids of all known nodes, in ascending order
 /// @param votes whether the node is a voter of the metadata quorum
-/// @param address where others reach the node, or will in a moment; empty if its port for them
-///   could not be opened
+/// @param address the address of the port between nodes, which may still be opening; empty if it
+///     could not be opened
 public record ClusterSummary(List<Integer> nodeIds, boolean votes, Optional<PeerAddress> address) {}

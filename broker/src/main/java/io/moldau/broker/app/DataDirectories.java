@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The data directories of one node, locked, and whose they are.
+/// The locked data directories of one node, and their identity.
 ///
-/// A node that has run before does without one that cannot be used, if others can be: the
-/// partitions in it are then offline and the rest is served.
+/// A node that has run before starts without an unusable directory, unless it holds the metadata.
+/// The partitions in that directory are offline, and all others are served.
 final class DataDirectories implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataDirectories.class);
 
@@ -50,9 +50,9 @@ final class DataDirectories implements AutoCloseable {
         this.generation = inspection.generation();
     }
 
-    /// Creates the directories that are missing and locks all of them.
+    /// Creates missing directories and locks all directories.
     ///
-    /// @throws StartupException one is in use, or one that the node needs cannot be written
+    /// @throws StartupException if a directory is in use, or if a required one is not writable
     static DataDirectories open(BrokerConfig config, DataInspection inspection, Clock clock) {
         var opened = new DataDirectories(config, inspection, clock);
         try {
@@ -91,7 +91,7 @@ final class DataDirectories implements AutoCloseable {
         }
     }
 
-    /// Before the quorum starts and appends to its log.
+    /// Must run before the quorum starts and appends to its log.
     private void readAssignedReplicas() {
         try {
             assigned = AssignedReplicas.open(quorumDir(), inspection::hasMetadataUpTo);
@@ -107,8 +107,8 @@ final class DataDirectories implements AutoCloseable {
         return config.metadataDir().resolve(DataInspection.QUORUM);
     }
 
-    /// Others may do without one that cannot be used; what is to be said otherwise goes to
-    /// `refusals`.
+    /// Opens one directory. If it is unusable, adds the error to `refusals`; the caller decides
+    /// whether the node can start without it.
     private DataDir open(Path path, List<StartupException> refusals) {
         try {
             DurableFiles.createDirectories(path);
@@ -154,7 +154,7 @@ final class DataDirectories implements AutoCloseable {
         return config.logDirs().size();
     }
 
-    /// The quorum's directory, where it is none of the logs'.
+    /// Monitors the metadata directory if it is not one of the log directories.
     private void watchMetadata() {
         var metadata = config.metadataDir();
         if (config.logDirs().contains(metadata)) {
@@ -196,42 +196,43 @@ final class DataDirectories implements AutoCloseable {
         return inspection.identity();
     }
 
-    /// The logs in these directories. The caller closes the store first.
+    /// Opens the log manager for these directories. The caller must close it before this object.
     LogStore openStore() {
         return new LogStore(all(), assigned);
     }
 
-    /// Those for partitions, the ones that cannot be used included.
+    /// Returns the log directories, including unusable ones.
     List<DataDir> all() {
         return List.copyOf(directories);
     }
 
-    /// Those and the one of the metadata.
+    /// Returns the log directories and the metadata directory.
     List<DataDir> watched() {
         return List.copyOf(watched);
     }
 
-    /// Whether the last process closed all of them in order.
+    /// Returns true if the previous process shut down all log directories cleanly.
     boolean closedInOrder() {
         return directories.stream()
                 .map(DataDir::logs)
                 .allMatch(logs -> logs != null && logs.cleanShutdown());
     }
 
-    /// Whether none was replaced by an empty disk or an older copy, which would lack acknowledged
-    /// records.
+    /// Returns true if no directory was replaced by an empty disk or an older copy, which would
+    /// lack acknowledged records.
     boolean areTheSame() {
         return directories.stream().noneMatch(DataDir::isOutdated);
     }
 
-    /// Why the node cannot go on now that `directory` is offline; empty if it can.
+    /// Returns the reason why the node must stop because `directory` is offline, or empty if it can
+    /// continue.
     Optional<String> fatal(DataDir directory) {
         if (directory.isOnline()) {
             return Optional.empty();
         }
         if (directory.root().equals(config.metadataDir())) {
             return Optional.of(
-                    "%s The cluster's metadata is there, so this node stops."
+                    "%s It holds the cluster metadata, so this node stops."
                             .formatted(directory.problem()));
         }
         return directories.stream().anyMatch(DataDir::isOnline)
@@ -241,11 +242,11 @@ final class DataDirectories implements AutoCloseable {
                                 .formatted(directory.problem()));
     }
 
-    /// Writes down whose the directories are from now on.
+    /// Writes `meta.properties` to each usable directory that has none.
     ///
-    /// @param metadata the directory that holds the metadata
-    /// @param metadataId under which that one is known among the voters: tools that add and remove
-    ///   voters read it from there
+    /// @param metadata the metadata directory
+    /// @param metadataId its directory id in the quorum; tools that add and remove voters read it
+    ///     from this file
     void claim(String clusterId, int nodeId, Path metadata, Uuid metadataId) {
         if (generation.filter(own -> own.metadataId().equals(metadataId)).isEmpty()) {
             generation = Optional.of(new Generation(metadataId, 0, 0));
@@ -259,7 +260,7 @@ final class DataDirectories implements AutoCloseable {
         }
     }
 
-    /// It is from before an operator deleted `meta.properties`.
+    /// Deletes a generation file that is left from before an operator deleted `meta.properties`.
     private static void deleteGeneration(Path root) {
         Disk.system().delete(root.resolve(Generation.FILE));
     }
@@ -279,7 +280,7 @@ final class DataDirectories implements AutoCloseable {
     public void close() {
         if (registered) {
             registered = false;
-            advanceGeneration(); // A copy taken while the node ran is older from now on.
+            advanceGeneration(); // Marks any copy taken while the node ran as outdated.
         }
         directories.forEach(DataDir::close);
     }

@@ -16,11 +16,11 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /// Checks that a node's directories are Moldau's and belong together. It creates, locks and writes
-/// nothing, so it can run beside a running node.
+/// nothing, so it is safe to use while the node is running.
 public final class DataInspection {
     static final String QUORUM = "quorum";
 
-    /// Every log segment and snapshot reaches it.
+    /// An index that every log segment and snapshot reaches.
     private static final long ANY_INDEX = -1;
 
     private final BrokerConfig config;
@@ -38,7 +38,7 @@ public final class DataInspection {
         this.quorum = config.metadataDir().resolve(QUORUM);
     }
 
-    /// @throws StartupException the node must not start on these directories
+    /// @throws StartupException if the node must not start on these directories
     public static DataInspection of(BrokerConfig config) {
         var inspection = new DataInspection(config);
         inspection.rejectKafka();
@@ -49,18 +49,18 @@ public final class DataInspection {
         return inspection;
     }
 
-    /// The cluster that the data belongs to; empty for a new node.
+    /// Returns the id of the cluster that the data belongs to; empty for a new node.
     public Optional<String> clusterId() {
         return metadata.map(Identity::clusterId);
     }
 
-    /// The node that the data belongs to; empty for a new node.
+    /// Returns the id of the node that the data belongs to; empty for a new node.
     public OptionalInt nodeId() {
         return metadata.stream().mapToInt(Identity::nodeId).findFirst();
     }
 
-    /// Whether a log directory may lack records that the node has acknowledged: it is new, an older
-    /// copy, or was missing at the last start.
+    /// Returns true if a log directory may lack records that the node has acknowledged: it is new,
+    /// is an older copy, or was missing at the last start.
     public boolean isOutdated(Path logDir) {
         long number = generations.containsKey(logDir) ? generations.get(logDir).number() : 0;
         return !used.containsKey(logDir)
@@ -75,7 +75,7 @@ public final class DataInspection {
         return generation;
     }
 
-    /// Whether the metadata log on disk reaches `index`.
+    /// Returns true if the metadata log on disk reaches `index`.
     boolean hasMetadataUpTo(long index) throws IOException {
         return metadata.isPresent() && metadata.get().hasLogUpTo(quorum, index);
     }
@@ -100,7 +100,7 @@ public final class DataInspection {
     private void read() {
         metadata = metadataIn(quorum);
         generation = Generation.read(quorum);
-        // One that is not writable stays offline, and is checked when it is back.
+        // A directory that is not writable stays offline, and is checked once it is usable again.
         for (var directory : config.logDirs().stream().filter(Files::isWritable).toList()) {
             MetaProperties.read(directory)
                     .ifPresent(identity -> {
@@ -111,7 +111,7 @@ public final class DataInspection {
         }
     }
 
-    /// Empty also while the node belongs to no cluster.
+    /// Returns empty if there is no metadata, or if the node does not belong to a cluster yet.
     private static Optional<Identity> metadataIn(Path quorum) {
         try {
             return Identity.find(quorum).filter(identity -> identity.clusterId() != null);
@@ -154,7 +154,7 @@ public final class DataInspection {
                 && config.nodeId() != owners.getFirst().nodeId()) {
             throw new StartupException(
                     ExitReason.OTHER_CLUSTER,
-                    "%s holds the data of node %s, but the settings say node.id=%s: correct the setting, or use another directory"
+                    "%s holds the data of node %s, but node.id=%s is configured: correct the setting, or use another directory"
                             .formatted(
                                     owners.getFirst().directory(),
                                     owners.getFirst().nodeId(),
@@ -166,7 +166,7 @@ public final class DataInspection {
         if (!other.clusterId().equals(first.clusterId())) {
             throw new StartupException(
                     ExitReason.OTHER_CLUSTER,
-                    "%s belongs to cluster %s, but %s to cluster %s: give directories of one cluster"
+                    "%s belongs to cluster %s, but %s belongs to cluster %s: use directories of the same cluster"
                             .formatted(
                                     other.directory(),
                                     other.clusterId(),
@@ -176,7 +176,7 @@ public final class DataInspection {
         if (other.nodeId() != first.nodeId()) {
             throw new StartupException(
                     ExitReason.OTHER_CLUSTER,
-                    "%s holds the data of node %s, but %s that of node %s: give directories of one node"
+                    "%s holds the data of node %s, but %s holds the data of node %s: use directories of the same node"
                             .formatted(
                                     other.directory(),
                                     other.nodeId(),
@@ -237,7 +237,7 @@ public final class DataInspection {
 
     private static String override(Stream<Path> directories) {
         var files = directories.map(directory -> directory.resolve(MetaProperties.FILE).toString());
-        return "delete %s; partitions that the metadata does not know are then set aside"
+        return "delete %s; partitions that are not in the metadata are then moved to stray directories"
                 .formatted(String.join(" and ", files.toList()));
     }
 

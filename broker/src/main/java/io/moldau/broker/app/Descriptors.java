@@ -5,12 +5,13 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// File descriptors that the operating system grants this process.
+/// Reads the process's file descriptor limit and divides it between segment files and connections.
 final class Descriptors {
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final String OPEN_FILES = "Max open files";
 
-    /// Where the operating system does not tell: what most grant at least.
+    /// The limit to assume if the operating system does not report one. Most systems allow at least
+    /// this many.
     private static final long USUAL_LIMIT = 1_024;
 
     private static final Path OPEN = Path.of("/proc/self/fd");
@@ -21,22 +22,24 @@ final class Descriptors {
 
     private Descriptors() {}
 
-    /// How many segment files may be open; a slice under way may add to them for a moment.
+    /// Returns the maximum number of open segment files. In-flight file slices can exceed it
+    /// briefly.
     static int forFiles(long limit) {
         return Math.clamp(limit / 4, FOR_FILES_MIN, FOR_FILES_MAX);
     }
 
-    /// How many clients may be connected. What is left is for libraries, for other nodes and for
-    /// what is opened for a moment: a node that has run out of descriptors can do nothing at all.
+    /// Returns the maximum number of client connections. The remainder is reserved for libraries,
+    /// connections between nodes and short-lived files, because a node without free descriptors
+    /// cannot operate.
     static int forConnections(long limit) {
         long others = Math.clamp(limit / 4, FOR_OTHERS_MIN, FOR_OTHERS_MAX);
         return Math.clamp(limit - forFiles(limit) - others, FOR_FILES_MIN, Integer.MAX_VALUE);
     }
 
-    /// How many are in use; -1 where the operating system does not tell.
+    /// Returns the number of open descriptors, or -1 if the operating system does not report it.
     static long used() {
         try (var open = Files.newDirectoryStream(OPEN)) {
-            long count = -1; // This listing is one of them.
+            long count = -1; // Excludes the descriptor of this listing.
             for (var _ : open) {
                 count++;
             }
@@ -46,7 +49,8 @@ final class Descriptors {
         }
     }
 
-    /// The soft limit. Read from `/proc`, since the management beans cost a tenth of the start.
+    /// Returns the soft limit. It is read from `/proc`, because loading the management beans costs
+    /// a tenth of the startup time.
     static long limit() {
         if (!Files.isReadable(LIMITS)) {
             return USUAL_LIMIT;

@@ -1,6 +1,6 @@
 package io.moldau.broker.app;
 
-/// Why a node could not start or go on; the process exits with the code.
+/// The reason why a node failed to start or had to stop, and the exit code of the process.
 public enum ExitReason {
     FAILURE(1),
     BAD_SETTING(3),

@@ -21,11 +21,12 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Users that the node was started with: made as soon as the cluster keeps users.
+/// Creates the users that the node was started with, as soon as the cluster's feature level
+/// supports users.
 final class FirstUsers implements ImageListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(FirstUsers.class);
 
-    /// A new cluster keeps users a moment after its first node has registered.
+    /// A new cluster reaches that feature level shortly after its first node has registered.
     private static final long SOON_MS = 10_000;
 
     private static final int ITERATIONS = 8192;
@@ -40,8 +41,8 @@ final class FirstUsers implements ImageListener {
         this.users = users;
     }
 
-    /// Returns when they are there; or at once, with a warning, where the cluster cannot keep them
-    /// yet: then they come when it can.
+    /// Creates the users and waits for the result. If the cluster's feature level does not support
+    /// users yet, logs a warning and returns at once; they are created when the level is raised.
     static void ensure(MetadataQuorum quorum, List<UserImage> users) {
         if (users.isEmpty()) {
             return;
@@ -51,15 +52,14 @@ final class FirstUsers implements ImageListener {
         if (!quorum.image().isNew() && !first.asked.get()) {
             LOGGER.atWarn()
                     .log(
-                            "the users that this node was started with are made once every node has"
-                                    + " this version and 'moldau cluster upgrade finalize' was run");
+                            "initial users are not created until every node runs this version and 'moldau cluster upgrade finalize' has been run");
             return;
         }
         first.made.completeOnTimeout(null, SOON_MS, TimeUnit.MILLISECONDS).join();
     }
 
-    /// Creates the users of a new cluster. In a cluster that has users it does nothing, so that a
-    /// node that joins does not bring back a deleted one.
+    /// Creates the users of a new cluster. Does nothing if the cluster has users, so that a joining
+    /// node does not recreate a deleted user.
     static void seed(MetadataQuorum quorum, List<InitialUser> initial) {
         if (!quorum.image().users().isEmpty()) {
             return;
@@ -112,6 +112,6 @@ final class FirstUsers implements ImageListener {
         LOGGER.atError()
                 .addKeyValue("user", user.name())
                 .addKeyValue("reason", reason)
-                .log("a user that this node was started with is not there: start it again");
+                .log("failed to create an initial user; restart the node to retry");
     }
 }

@@ -11,8 +11,8 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// `generation.properties`: a counter in the metadata directory and in each log directory, which
-/// shows when one of them is an older copy than the others. It advances when the node has
+/// `generation.properties`: a counter in the metadata directory and in each log directory, used to
+/// detect that one of them is an older copy than the others. It advances when the node has
 /// registered and when it stops.
 ///
 /// @param metadataId the id of the metadata directory that the directory was last used with
@@ -22,7 +22,7 @@ record Generation(Uuid metadataId, long number, long completed) {
     private static final Logger LOGGER = LoggerFactory.getLogger(Generation.class);
     static final String FILE = "generation.properties";
 
-    /// Empty for a new directory, and for one of an earlier release.
+    /// Returns empty for a new directory, and for one written by an earlier release.
     static Optional<Generation> read(Path directory) {
         var file = directory.resolve(FILE);
         if (!Files.exists(file)) {
@@ -59,7 +59,8 @@ record Generation(Uuid metadataId, long number, long completed) {
         return written && next.write(quorum) ? next : begun;
     }
 
-    /// A node starts and stops on a full disk too.
+    /// Returns false instead of throwing, because a node must be able to start and stop on a full
+    /// disk.
     private boolean write(Path directory) {
         var text =
                 """
@@ -75,7 +76,7 @@ record Generation(Uuid metadataId, long number, long completed) {
             LOGGER.atWarn()
                     .addKeyValue("directory", directory)
                     .addKeyValue("reason", e.getMessage())
-                    .log("generation not written");
+                    .log("failed to write generation.properties");
             return false;
         }
     }

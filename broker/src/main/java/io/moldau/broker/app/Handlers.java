@@ -94,7 +94,7 @@ import io.moldau.quorum.MetadataQuorum;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Every API key that this node serves, with what its handler needs.
+/// Creates the handler of every API key that this node serves.
 final class Handlers {
     private final ConfigService config;
     private final Clock clock;
@@ -186,12 +186,12 @@ final class Handlers {
                 new DeleteAclsHandler(control));
     }
 
-    /// What clients were denied lately.
+    /// Returns the recent authorization failures.
     Denials denials() {
         return access.denials();
     }
 
-    /// What clients tell of themselves.
+    /// Returns the metrics that clients push (KIP-714).
     ClientTelemetry telemetry() {
         return telemetry;
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Recognizes a directory that Apache Kafka has formatted or used. Reads only.
+/// Detects a directory that Apache Kafka has formatted or used. Writes nothing.
 final class KafkaDirectory {
     private static final String METADATA_LOG = "__cluster_metadata-0";
     private static final String BOOTSTRAP = "bootstrap.checkpoint";
@@ -28,16 +28,17 @@ final class KafkaDirectory {
 
     private KafkaDirectory() {}
 
-    /// What shows that the directory is Kafka's; empty if it is not.
+    /// Returns the evidence that the directory is Kafka's; empty if it is not.
     ///
-    /// @param holdsPartitions whether it is one of `log.dirs`
-    /// @param metadataDir the node's
+    /// @param holdsPartitions whether the directory is one of `log.dirs`
+    /// @param metadataDir the node's metadata directory
     static List<String> evidenceIn(Path directory, boolean holdsPartitions, Path metadataDir) {
         boolean hasMetadataLog = Files.isDirectory(directory.resolve(METADATA_LOG));
         boolean usedByMoldau =
                 MOLDAU_FILES.stream().anyMatch(name -> Files.exists(directory.resolve(name)))
                         || wasTakenOverWith(directory, metadataDir);
-        // Earlier releases removed Kafka's metadata log from log.dirs: Kafka has run here since.
+        // Earlier releases removed Kafka's metadata log from log.dirs. If it is present, Kafka has
+        // used the directory since.
         if (usedByMoldau && !(hasMetadataLog && holdsPartitions)) {
             return List.of();
         }

@@ -6,12 +6,11 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether all that this node had acknowledged outlived its last stop.
+/// Determines whether the last shutdown may have lost records that this node had acknowledged.
 ///
-/// The end of a process takes nothing with it: what was written is in the page cache, and so on the
-/// disk in time. Only where the machine itself went down may the end of a log be missing. The
-/// system's boot id tells the two apart; where there is none, a stop that was not orderly counts as
-/// a loss.
+/// A process crash loses nothing: written data is in the page cache and reaches the disk
+/// eventually. Only a machine failure can lose the tail of a log. The kernel's boot id
+/// distinguishes the two cases. Without a boot id, every unclean shutdown counts as data loss.
 final class LastStop {
     private static final Logger LOGGER = LoggerFactory.getLogger(LastStop.class);
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
@@ -19,8 +18,8 @@ final class LastStop {
 
     private LastStop() {}
 
-    /// @param orderly whether the logs were closed in order
-    /// @return whether nothing was lost since the node ran before
+    /// @param orderly whether the logs were shut down cleanly
+    /// @return true if no data was lost since the node last ran
     static boolean keptAll(Path directory, boolean orderly) {
         try {
             if (!Files.isReadable(BOOT_ID)) {
@@ -31,14 +30,13 @@ final class LastStop {
             boolean sameBoot = Files.exists(file) && Files.readString(file).strip().equals(boot);
             return orderly || sameBoot;
         } catch (IOException unknown) {
-            LOGGER.atWarn().setCause(unknown).log("cannot tell whether the machine was restarted");
+            LOGGER.atWarn().setCause(unknown).log("failed to read the boot id; cannot determine whether the machine was restarted");
             return orderly;
         }
     }
 
-    /// Notes that the node runs on this boot of the machine. Only once the cluster knows what it
-    /// came back with: a node that is killed before that must say again that it may have lost
-    /// something.
+    /// Stores the current boot id. Must be called only after the registration has reported any data
+    /// loss to the cluster: a node that is killed before that must report it again.
     static void forget(Path directory) {
         try {
             if (Files.isReadable(BOOT_ID)) {
@@ -46,7 +44,7 @@ final class LastStop {
                         directory.resolve(FILE), Files.readString(BOOT_ID).strip() + "\n");
             }
         } catch (IOException unknown) {
-            LOGGER.atWarn().setCause(unknown).log("the machine's boot cannot be noted");
+            LOGGER.atWarn().setCause(unknown).log("failed to store the boot id");
         }
     }
 }

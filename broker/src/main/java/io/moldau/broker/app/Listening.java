@@ -9,11 +9,11 @@ import io.moldau.broker.security.LiveSecurity;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the settings mean for the sockets.
+/// Derives the socket server's configuration from the broker settings.
 final class Listening {
     private Listening() {}
 
-    /// @param security one for each listener, in their order
+    /// @param security the security state of each listener, in the order of the `listeners` setting
     static NetConfig netConfig(BrokerConfig config, List<LiveSecurity> security) {
         var listeners = new ArrayList<ListenerConfig>();
         for (var spec : config.listeners()) {

@@ -11,13 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/// `meta.properties`: whose data a directory holds. The file and its keys are Kafka's.
+/// `meta.properties`: the cluster and node that a directory belongs to. The file and its keys are
+/// the same as in Kafka.
 ///
-/// @param directoryId tells the directories of one node apart
+/// @param directoryId distinguishes the directories of one node
 record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
     static final String FILE = "meta.properties";
 
-    /// What `directory` says of itself; empty if nothing was ever stored there.
+    /// Reads the file in `directory`; returns empty if it does not exist.
     static Optional<MetaProperties> read(Path directory) {
         var file = directory.resolve(FILE);
         if (!Files.exists(file)) {
@@ -35,7 +36,7 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
         } catch (IllegalArgumentException e) {
             throw new StartupException(
                     ExitReason.DATA_DIRECTORY,
-                    "%s is damaged (%s): restore it, or use another directory"
+                    "%s is corrupt (%s): restore it, or use another directory"
                             .formatted(file, e.getMessage()),
                     e);
         }
@@ -62,7 +63,7 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
         return value;
     }
 
-    /// Replaces the file in one step: a crash leaves the old one or the new one.
+    /// Replaces the file atomically.
     void write(Path directory) {
         var text =
                 """

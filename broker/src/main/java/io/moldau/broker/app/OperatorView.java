@@ -38,9 +38,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What the operator's port sees of this node.
+/// The read-only view of this node that the admin endpoint uses.
 ///
-/// @param mustStop completes, with a sentence, when the node must stop
+/// @param mustStop completes with a message when the node must stop
 record OperatorView(
         MetadataQuorum metadata,
         Partitions partitionsHere,

@@ -10,9 +10,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where this node's port for others is bound, and under which name they reach it.
-///
-/// @param settings what the operator wrote
+/// Resolves the bind address and the advertised address of this node's port between nodes.
 record OwnAddress(ClusterConfig settings) {
     private static final Logger LOGGER = LoggerFactory.getLogger(OwnAddress.class);
 
@@ -33,13 +31,17 @@ record OwnAddress(ClusterConfig settings) {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
     }
 
-    /// @param port that is bound, which may have been left to the system
+    /// Returns the advertised address if the settings determine a host.
+    ///
+    /// @param port the bound port, which the operating system may have chosen
     Optional<PeerAddress> bySettings(int port) {
         var host = isEverywhere() ? settings.host() : Optional.of(settings.listen().host());
         return host.map(name -> new PeerAddress(name, port));
     }
 
-    /// The name under which others came to know the node, unless the settings tell another one.
+    /// Returns the advertised address. The stored host is kept if the port is bound to all
+    /// interfaces or the join addresses still contain that host; otherwise the settings determine
+    /// it.
     PeerAddress rememberedOr(Optional<PeerAddress> remembered, int port) {
         var stillNamed =
                 remembered
@@ -53,7 +55,7 @@ record OwnAddress(ClusterConfig settings) {
                 .orElseGet(() -> new PeerAddress(localHost(), port));
     }
 
-    /// `cluster.join`, or the controllers that Kafka's settings name.
+    /// Returns the addresses in `cluster.join`, or the controller addresses in Kafka's settings.
     List<PeerAddress> named() {
         return settings.join().stream()
                 .map(address -> new PeerAddress(address.host(), address.port()))
@@ -64,7 +66,7 @@ record OwnAddress(ClusterConfig settings) {
         try {
             return InetAddress.getLocalHost().getHostAddress();
         } catch (UnknownHostException nameless) {
-            LOGGER.atDebug().setCause(nameless).log("this machine does not know its own name");
+            LOGGER.atDebug().setCause(nameless).log("cannot resolve the local host name; using 127.0.0.1");
             return "127.0.0.1";
         }
     }

@@ -36,7 +36,8 @@ final class PeerPort {
         if (plan.movesToLoopback()) {
             address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
         }
-        // Before the node becomes a member: a member without the file counts as unprotected.
+        // Write the history before the node becomes a member: a member without this file counts as
+        // unprotected.
         plan.policy().history().write(plan.quorumDirectory());
         log(plan.policy(), address);
         return new PeerLink(PeerServer.open(address, protection), PeerChannels.open(protection));

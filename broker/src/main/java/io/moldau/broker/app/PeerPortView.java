@@ -23,7 +23,7 @@ record PeerPortView(PeerPolicy policy, Supplier<Optional<PeerLink>> link, Clock 
                 && protection().filter(PeerProtection::acceptsUnauthenticated).isPresent();
     }
 
-    /// The term of a certificate that comes from a listener's key store.
+    /// Returns the validity of the port's certificate if it comes from a listener's key store.
     Optional<CertificateTerm> listenerCertificate() {
         return protection()
                 .filter(_ -> policy.kind() == PeerPolicy.Kind.LISTENER)

@@ -30,7 +30,7 @@ public record PortAccess(String name, HostPort address, String access) {
                 .toList();
     }
 
-    /// The port between nodes and the admin port.
+    /// Describes the port between nodes and the admin endpoint.
     public static List<PortAccess> ofNode(StartPlan plan) {
         var cluster = plan.cluster().config().cluster();
         var between =
@@ -45,12 +45,11 @@ public record PortAccess(String name, HostPort address, String access) {
                                 new PortAccess(
                                         "admin",
                                         admin,
-                                        "anyone, read-only; pages that name clients or users only"
-                                                + " from this machine")));
+                                        "anyone, read-only; routes that name clients or users only from this machine")));
         return ports;
     }
 
-    /// Whether only processes on the node's own machine can connect.
+    /// Returns true if only processes on the node's machine can connect.
     public boolean isLoopback() {
         return PeerPlan.isLoopback(address);
     }

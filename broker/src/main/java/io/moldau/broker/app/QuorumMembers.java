@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The members of the quorum, as those who join and leave need to know them.
+/// Adapts the metadata quorum to the [Members] interface, which handles nodes that join and leave.
 final class QuorumMembers implements Members {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumMembers.class);
 
@@ -45,7 +45,7 @@ final class QuorumMembers implements Members {
         try {
             return Optional.of(quorum.addressOf(nodeId));
         } catch (NoSuchElementException unknown) {
-            LOGGER.atDebug().addKeyValue("nodeId", nodeId).setCause(unknown).log("no address");
+            LOGGER.atDebug().addKeyValue("nodeId", nodeId).setCause(unknown).log("no address is known for the node");
             return Optional.empty();
         }
     }
@@ -60,7 +60,8 @@ final class QuorumMembers implements Members {
         return peers(quorum.membership().listeners());
     }
 
-    /// A node that began alone is a member without an address; it is this one then.
+    /// A node that started standalone has no address in the quorum's configuration. Only the local
+    /// node can be such a member.
     private List<Peer> peers(List<Member> members) {
         return members.stream()
                 .flatMap(member ->

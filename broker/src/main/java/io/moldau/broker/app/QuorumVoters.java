@@ -11,14 +11,14 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Changes of the quorum's members as clients order them.
+/// Executes the changes of the quorum's membership that clients request.
 ///
-/// @param cluster knows the members, once others can reach this node
+/// @param cluster provides the membership service once the port between nodes is open
 record QuorumVoters(ClusterPart cluster) implements VoterChanges {
     private static final Result ALONE =
             new Result(
                     Errors.INVALID_REQUEST,
-                    "The node is alone: its port for other nodes is not open.");
+                    "The node is standalone: its port between nodes is not open.");
 
     @Override
     public CompletableFuture<Result> addVoter(int nodeId, Optional<Uuid> directoryId) {
@@ -41,8 +41,9 @@ record QuorumVoters(ClusterPart cluster) implements VoterChanges {
         return remembered(nodeId, true, () -> change(Change.DEMOTE, nodeId, directoryId));
     }
 
-    /// The controller, which keeps the number of voters, must not undo what an operator orders:
-    /// hence first the word, then the deed. A deed that fails takes the word back.
+    /// Commits the node's observer-only flag before the change, so that the controller, which
+    /// maintains the number of voters, does not undo it. Restores the flag if the change returns an
+    /// error.
     private CompletableFuture<Result> remembered(
             int nodeId, boolean observerOnly, Supplier<CompletableFuture<Result>> change) {
         var node = cluster.quorum().image().node(nodeId);
@@ -77,7 +78,8 @@ record QuorumVoters(ClusterPart cluster) implements VoterChanges {
                 .orElseGet(() -> CompletableFuture.completedFuture(ALONE));
     }
 
-    /// A change waits for other nodes: not on the thread of a connection.
+    /// Runs the change on its own thread: it waits for other nodes and must not block a network
+    /// thread.
     private static CompletableFuture<Result> carriedOut(
             MembershipService membership, Change change, int nodeId, Optional<Uuid> directoryId) {
         var result = new CompletableFuture<Result>();

@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/// What this node tells the cluster about itself, once its ports are known.
+/// Builds this node's registration once its ports are bound.
 final class Registrations {
     private Registrations() {}
 
-    /// @param directoryId names the node's metadata directory
-    /// @param clean whether all that the node had acknowledged is on its disk still
+    /// @param directoryId the id of the node's metadata directory
+    /// @param clean whether the node still has all records that it acknowledged
     static Registration of(
             BrokerConfig config,
             List<BoundListener> listeners,
@@ -46,9 +46,9 @@ final class Registrations {
                 config.controllerListeners().getFirst().securityProtocol());
     }
 
-    /// What clients are told of each listener. One that is bound everywhere and advertises nothing
-    /// has no host: the node itself tells the one that was dialled, and others the one by which
-    /// they know the node.
+    /// Returns the advertised endpoint of each listener. A listener that is bound to all interfaces
+    /// and has no advertised address gets an empty host. This node then advertises the address that
+    /// the client connected to, and other nodes advertise the host by which they know this node.
     private static List<NodeEndpoint> endpoints(
             BrokerConfig config, List<BoundListener> listeners) {
         List<NodeEndpoint> endpoints = new ArrayList<>();

@@ -9,14 +9,14 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reconciles a starting node's role with what the cluster's metadata says about the node.
+/// Reconciles a starting node's configured role with its state in the cluster metadata.
 final class RoleEnforcement {
     private static final Logger LOGGER = LoggerFactory.getLogger(RoleEnforcement.class);
 
     private RoleEnforcement() {}
 
-    /// @throws StartupException the node is to be controller-only but is still assigned replicas,
-    ///   which no client could reach
+    /// @throws StartupException if the node is configured as controller-only but is still assigned
+    ///     replicas, which no client could reach
     static void checkReplicas(int nodeId, NodeRole role, ClusterImage image) {
         if (role != NodeRole.CONTROLLER) {
             return;
@@ -41,10 +41,10 @@ final class RoleEnforcement {
         }
     }
 
-    /// The commands that must be committed before the node opens a session. The controller only
-    /// promotes a node that has a session, so a broker-only node is never eligible.
+    /// Returns the commands that must be committed before the node opens a session. The controller
+    /// only promotes a node that has a session, so a broker-only node is never eligible.
     ///
-    /// @param votes whether the node is a voter already; it then stays one
+    /// @param votes whether the node is already a voter; it then remains one
     static List<MetadataCommand> beforeSession(
             int nodeId, NodeRole role, boolean votes, ClusterImage image) {
         if (role != NodeRole.BROKER) {

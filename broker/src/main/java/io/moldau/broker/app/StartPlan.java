@@ -4,11 +4,12 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.internode.PeerPlan;
 
-/// What a node decides from its settings and directories before it writes or binds anything. The
-/// start and `moldau check` share it, so that they cannot disagree.
+/// The decisions that a node derives from its settings and directories before it writes or binds
+/// anything. Startup and `moldau check` share this class, so that they cannot disagree.
 public record StartPlan(DataInspection data, ClusterPlan cluster, PeerPlan peers) {
     /// @throws StartupException if the directories are rejected
-    /// @throws InvalidSettingException if the settings give no cluster, or leave its port open
+    /// @throws InvalidSettingException if the node can neither bootstrap nor join a cluster, or if
+    ///     the port between nodes would lack the required protection
     public static StartPlan of(BrokerConfig config) {
         var data = DataInspection.of(config);
         var cluster = ClusterPlan.of(config);

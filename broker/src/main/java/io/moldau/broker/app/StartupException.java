@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
-/// The node cannot start. The message is one sentence for the operator: what is wrong, what to do.
+/// Thrown if the node cannot start. The message is one sentence for the operator that states the
+/// cause and the remedy.
 public final class StartupException extends RuntimeException {
     private final ExitReason reason;
 

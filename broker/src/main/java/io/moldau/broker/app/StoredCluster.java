@@ -13,13 +13,13 @@ import java.util.Properties;
 
 /// The cluster to which a metadata directory belongs.
 ///
-/// @param port the node's port between nodes when it became a member; empty if it was founded alone
-///   and no other node has asked to join
+/// @param port the node's port between nodes when it became a member; empty if it started
+///     standalone and no other node has requested to join
 public record StoredCluster(String clusterId, OptionalInt port) {
     /// Reads the directory without changing it.
     ///
     /// @return empty if the node belongs to no cluster yet
-    /// @throws StartupException the directory is unreadable or corrupt
+    /// @throws StartupException if the directory is unreadable or corrupt
     static Optional<StoredCluster> read(BrokerConfig config) {
         var directory = ClusterPart.quorumDirectory(config);
         try {

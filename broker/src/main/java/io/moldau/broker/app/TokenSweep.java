@@ -5,8 +5,8 @@ import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand.ForgetTokens;
 import io.moldau.quorum.MetadataQuorum;
 
-/// Has the cluster forget delegation tokens that have expired. They let nobody in before that
-/// either.
+/// Removes expired delegation tokens from the metadata. Authentication rejects an expired token
+/// even before it is removed.
 final class TokenSweep {
     private final MetadataQuorum quorum;
     private final int self;
@@ -18,12 +18,12 @@ final class TokenSweep {
         this.clock = clock;
     }
 
-    /// Looks for them again and again, for as long as `shard` is there.
+    /// Schedules a periodic check, which runs until `shard` stops.
     static void begin(MetadataQuorum quorum, int self, long pauseMs, Shard shard, Clock clock) {
         shard.repeat(() -> pauseMs, new TokenSweep(quorum, self, clock)::sweep);
     }
 
-    /// One node is enough: the one that leads the quorum.
+    /// Only the controller submits the removal.
     private void sweep() {
         var image = quorum.image();
         long nowMs = clock.wallMs();

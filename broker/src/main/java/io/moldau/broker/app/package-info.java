@@ -1,7 +1,8 @@
-/// The wiring of one node: what depends on what, and in which order it starts and stops.
+/// Assembles one node: creates its components, and starts and stops them in dependency order.
 ///
-/// What lives here: [BrokerNode] and the identity of its data directories. What it may touch: every
-/// room of the broker. Who calls it: the command line, and tests that want a whole node.
+/// [BrokerNode] is the entry point. The package also validates the identity of the data
+/// directories. It may use every other package of the broker, and is called by the command line and
+/// by tests that need a complete node.
 @NullMarked
 package io.moldau.broker.app;
 

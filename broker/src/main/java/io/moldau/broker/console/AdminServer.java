@@ -20,31 +20,32 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The operator's port, plain HTTP:
+/// The HTTP server of the admin endpoint.
 ///
-/// - `GET /livez`: 200 while the process is of use, else 503 with a sentence
-/// - `GET /readyz`: 200 when clients may be sent here, else 503 with a sentence
-/// - `GET /safe-to-stop`: 200 when nobody would miss the node, else 503; JSON says what would
-///   suffer
-/// - `GET /metrics`: [Metrics], in Prometheus's text format or as OpenMetrics
-/// - `GET /clients`: who is connected, and what they have done
-/// - `GET /admins`: users who may do everything
-/// - `GET /denials`: what clients were denied lately
-/// - `GET /groups?group=NAME`: why a group has rebalanced
-/// - `GET /past?group=NAME`: where a group's offsets were
-/// - `GET /expiring`: groups whose offsets are soon forgotten
-/// - `GET /segments?topic=NAME`: what will become of the segments of a topic's partitions here
+/// - `GET /livez`: 200 unless the node has had a fatal error, else 503 with the reason
+/// - `GET /readyz`: 200 if the node is ready for clients, else 503 with the reason
+/// - `GET /safe-to-stop`: 200 if stopping the node does not affect availability, else 503; the JSON
+///   body lists what would be affected
+/// - `GET /metrics`: [Metrics], in the Prometheus text format or as OpenMetrics
+/// - `GET /clients`: the client connections and their counters
+/// - `GET /admins`: the users that are authorized for all operations
+/// - `GET /denials`: recent authorization failures
+/// - `GET /groups?group=NAME`: a group's rebalance history
+/// - `GET /past?group=NAME`: a group's offset history
+/// - `GET /expiring`: the groups whose offsets expire soon
+/// - `GET /segments?topic=NAME`: the retention and compaction state of a topic's local segments
 ///
-/// It asks for no password, hence loopback by default, and some pages for [OwnMachine] alone.
-/// [AllowedHosts] keeps web pages from reading it through a browser. Nobody waits for another's
-/// connection, since each request has a thread of its own; what takes long, and may wait for a
-/// partition, is computed once at a time. [#LIMITS] bounds what clients may hold.
+/// There is no authentication, so the server binds to loopback by default and [OwnMachine]
+/// restricts some routes to local clients. [AllowedHosts] prevents web pages from reading it
+/// through a browser. Each request has its own thread, so one connection cannot block another.
+/// Expensive responses, which may wait for a partition's thread, are computed one at a time.
+/// [#LIMITS] bounds the resources that clients can hold.
 public final class AdminServer implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AdminServer.class);
 
-    /// The JDK's server takes these from system properties; one that is set already stays. Times in
-    /// seconds: a request that has not come whole by then, or an answer that was not taken, ends
-    /// its connection, and so does silence.
+    /// The JDK's server reads these limits from system properties; a property that is already set
+    /// is kept. Times are in seconds. A connection is closed if its request is incomplete, its
+    /// response is unread or it is idle for that long.
     private static final Map<String, String> LIMITS =
             Map.of(
                     "jdk.httpserver.maxConnections", "200",
@@ -72,7 +73,7 @@ public final class AdminServer implements AutoCloseable {
 
     private final CompletableFuture<Metrics> metrics;
 
-    /// Held while a page is computed that may take long.
+    /// Held while an expensive response is computed.
     private final Lock atWork = new ReentrantLock();
 
     private AdminServer(HttpServer server, AllowedHosts hosts, CompletableFuture<NodeView> node) {
@@ -82,8 +83,8 @@ public final class AdminServer implements AutoCloseable {
         this.metrics = node.thenApply(Metrics::new);
     }
 
-    /// What one path answers.
-    @SuppressWarnings("ArrayRecordComponent") // Compared by nobody.
+    /// An HTTP response.
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Answer(int status, String contentType, byte[] body, int length) {
         Answer(int status, String contentType, byte[] body) {
             this(status, contentType, body, body.length);
@@ -98,9 +99,10 @@ public final class AdminServer implements AutoCloseable {
         Answer answer();
     }
 
-    /// Binds the port. Until `node` completes, `/livez` responds with 200 and all else with 503.
+    /// Binds the port. Until `node` completes, `/livez` responds with 200 and all other routes with
+    /// 503.
     ///
-    /// @throws UncheckedIOException the port cannot be had
+    /// @throws UncheckedIOException if the port cannot be bound
     public static AdminServer open(
             InetSocketAddress listen, AllowedHosts hosts, CompletableFuture<NodeView> node) {
         try {
@@ -117,8 +119,8 @@ public final class AdminServer implements AutoCloseable {
 
     private void serve() {
         server.setExecutor(request -> Thread.ofVirtual().name("admin").start(request));
-        page("/livez", () -> answer(Health.live(node())));
-        page("/readyz", () -> answer(Health.ready(node())));
+        page("/livez", () -> healthResponse(Health.live(node())));
+        page("/readyz", () -> healthResponse(Health.ready(node())));
         page("/safe-to-stop", this::safeToStop);
         route("/metrics", exchange -> oneByOne(() -> metrics(exchange)));
         own(
@@ -147,7 +149,7 @@ public final class AdminServer implements AutoCloseable {
         server.createContext(path, exchange -> send(exchange, respond(exchange, false, page)));
     }
 
-    /// A page for [OwnMachine] alone.
+    /// Adds a route that only local clients may read; see [OwnMachine].
     private void own(String path, Function<HttpExchange, Answer> page) {
         server.createContext(path, exchange -> send(exchange, respond(exchange, true, page)));
     }
@@ -195,13 +197,13 @@ public final class AdminServer implements AutoCloseable {
         return exchange.getRequestURI().getPath();
     }
 
-    @SuppressWarnings("CatchingUnchecked") // Whoever asked is told.
+    @SuppressWarnings("CatchingUnchecked") // Reported to the client.
     private static Answer of(Page page) {
         try {
             return page.answer();
         } catch (RuntimeException | Error e) {
-            LOGGER.atError().setCause(e).log("admin page failed");
-            return new Answer(500, TEXT, "This page failed: %s%n".formatted(e.getMessage()));
+            LOGGER.atError().setCause(e).log("admin request failed");
+            return new Answer(500, TEXT, "The request failed: %s%n".formatted(e.getMessage()));
         }
     }
 
@@ -209,7 +211,7 @@ public final class AdminServer implements AutoCloseable {
         return new Answer(
                 404,
                 TEXT,
-                "There are /livez, /readyz, /safe-to-stop, /metrics, /clients, /admins, /denials, /expiring, /segments?topic=NAME, /groups?group=NAME and /past?group=NAME here.\n");
+                "Not found. The routes are /livez, /readyz, /safe-to-stop, /metrics, /clients, /admins, /denials, /expiring, /segments?topic=NAME, /groups?group=NAME and /past?group=NAME.\n");
     }
 
     private Answer metrics(HttpExchange exchange) {
@@ -230,7 +232,8 @@ public final class AdminServer implements AutoCloseable {
         return new Answer(200, SegmentPage.CONTENT_TYPE, page);
     }
 
-    /// Users who may do everything, one a line: no request of Kafka's protocol tells who they are.
+    /// Lists the admin users, one per line. No request of the Kafka protocol returns this
+    /// information.
     private String admins() {
         return node().image().users().values().stream()
                 .filter(UserImage::admin)
@@ -257,13 +260,13 @@ public final class AdminServer implements AutoCloseable {
             return new Answer(
                     409,
                     TEXT,
-                    "Where groups were is remembered once all nodes have this version, and moldau cluster upgrade finalize has said so.\n");
+                    "Offset history is not recorded until every node runs this version and 'moldau cluster upgrade finalize' has been run.\n");
         }
         var past = node().pastOf(query.substring(GROUP.length()));
         return json(PastPage.of(node().nodeId(), past, node().image()));
     }
 
-    private static Answer answer(Health health) {
+    private static Answer healthResponse(Health health) {
         return health.isWell()
                 ? new Answer(200, TEXT, "ok\n")
                 : new Answer(503, TEXT, health.problem() + "\n");
@@ -291,7 +294,7 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    /// Where it listens, with the actual port.
+    /// Returns the bound address, with the actual port.
     public InetSocketAddress address() {
         return server.getAddress();
     }

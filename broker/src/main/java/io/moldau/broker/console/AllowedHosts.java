@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Checks the `Host` header against DNS rebinding, in which a web page points its own domain at the
-/// admin port so that the browser lets it read the responses.
+/// Checks the `Host` header to prevent DNS rebinding, in which a web page points its own domain at
+/// the admin endpoint so that the browser lets it read the responses.
 ///
 /// IP addresses, `localhost` and the node's own names are always accepted. Any other name is
-/// accepted only for what is public anyway: probes and metrics on an address other than loopback.
-/// `admin.allowed.hosts` adds names and ends that exception.
+/// accepted only for routes that are public anyway: probes and metrics on an address other than
+/// loopback. `admin.allowed.hosts` adds names and removes that exception.
 public final class AllowedHosts {
     static final String REJECTION =
             "The Host header does not name this node. Use its IP address, or add the name to admin.allowed.hosts.\n";

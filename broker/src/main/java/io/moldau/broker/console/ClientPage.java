@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Who is connected to this node, as lines with tabs between the fields: for `moldau clients`, for
-/// `column -t` and for spreadsheets. Counts are of the connection's whole life.
+/// Renders this node's client connections as tab-separated values, for `moldau clients`,
+/// `column -t` and spreadsheets. The counters cover the lifetime of the connection.
 final class ClientPage {
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
     private static final String HEAD =
@@ -27,7 +27,7 @@ final class ClientPage {
 
     private ClientPage() {}
 
-    /// @param told what clients tell of themselves, by their address and port
+    /// @param told a summary of the metrics that each client has pushed, by address and port
     static String of(int nodeId, List<ConnectedClient> clients, Map<String, String> told) {
         var page = new StringBuilder(HEAD).append('\n');
         for (var client : clients) {
@@ -59,7 +59,7 @@ final class ClientPage {
         return page.toString();
     }
 
-    /// A client calls itself what it likes.
+    /// Replaces control characters, because clients choose their own names.
     private static String printable(String name) {
         return CONTROL.matcher(name).replaceAll("\ufffd");
     }

@@ -4,8 +4,7 @@ import io.moldau.broker.access.Denial;
 import io.moldau.broker.access.Denials;
 import java.util.List;
 
-/// What clients were denied lately on this node, as lines with tabs between the fields, the latest
-/// first.
+/// Renders this node's recent authorization failures as tab-separated values, newest first.
 final class DenialsPage {
     private static final String HEAD =
             String.join(
@@ -46,7 +45,8 @@ final class DenialsPage {
         return page.toString();
     }
 
-    /// Clients choose their names: none of them may look like another line.
+    /// Replaces control characters, so that a name chosen by a client cannot forge a field or a
+    /// line.
     private static void field(StringBuilder page, String text) {
         page.append('\t').append(text.replaceAll("\\p{Cntrl}", " "));
     }

@@ -3,8 +3,8 @@ package io.moldau.broker.console;
 import io.moldau.broker.group.Expiry;
 import java.util.List;
 
-/// Groups of this node whose offsets are soon forgotten, a line for each, with tabs between the
-/// fields.
+/// Renders the groups that this node coordinates and whose offsets expire soon, as tab-separated
+/// values.
 final class ExpiringPage {
     private static final String HEAD = String.join("\t", "node", "offsets", "leftMs", "group");
 

@@ -5,8 +5,8 @@ import io.moldau.broker.group.story.Episode;
 import java.util.List;
 import java.util.Locale;
 
-/// What befell a group, as this node remembers it: a line for each cause, oldest first, with tabs
-/// between the fields. For `moldau groups explain`.
+/// Renders a group's rebalance history on this node as tab-separated values, for
+/// `moldau groups explain`. There is one line per reason, oldest first.
 final class GroupPage {
     private static final String HEAD =
             String.join(
@@ -32,7 +32,7 @@ final class GroupPage {
         for (var episode : story) {
             var causes =
                     episode.causes().isEmpty()
-                            ? List.of(Cause.of(Cause.Kind.OTHER, "nobody said why"))
+                            ? List.of(Cause.of(Cause.Kind.OTHER, "no reason was given"))
                             : episode.causes();
             for (var cause : causes) {
                 line(
@@ -55,7 +55,8 @@ final class GroupPage {
         return page.toString();
     }
 
-    /// Clients choose their names: none of them begins a field or a line.
+    /// Replaces control characters, so that a name chosen by a client cannot forge a field or a
+    /// line.
     private static void line(StringBuilder page, Object... fields) {
         for (int i = 0; i < fields.length; i++) {
             page.append(i == 0 ? "" : "\t")

@@ -1,18 +1,18 @@
 package io.moldau.broker.console;
 
-/// Whether a node lives, and whether it is ready to be sent clients.
+/// The result of a liveness or readiness check.
 ///
-/// @param problem one sentence; empty when there is none
+/// @param problem the reason why the check failed; empty if it passed
 record Health(String problem) {
     private static final Health WELL = new Health("");
 
-    /// A node lives until it has found that it must stop.
+    /// A node is live until it has a fatal error.
     static Health live(NodeView node) {
         return node.failure().isEmpty() ? WELL : new Health(node.failure());
     }
 
-    /// A node is ready when the cluster counts on it (it is registered and not fenced, and it knows
-    /// who leads the metadata quorum) and when it has recovered its logs.
+    /// A node is ready if it is registered and unfenced, knows the leader of the metadata quorum,
+    /// and has recovered its logs.
     static Health ready(NodeView node) {
         if (!node.failure().isEmpty()) {
             return live(node);

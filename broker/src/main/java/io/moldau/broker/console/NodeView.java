@@ -9,29 +9,30 @@ import io.moldau.metadata.PastOffsets;
 import java.util.List;
 import java.util.Map;
 
-/// What the operator's port may see of a node. Every method may be called from any thread.
+/// The node state that the admin endpoint reads. All methods are thread-safe.
 public interface NodeView extends NodeFigures {
-    /// Who is connected.
+    /// Returns the client connections.
     List<ConnectedClient> clients();
 
-    /// What clients tell of themselves in a few words, by their address and port.
+    /// Returns a summary of the metrics that each client has pushed, by address and port.
     Map<String, String> pushedSummaries();
 
-    /// Why the node must stop, empty while it need not.
+    /// Returns the fatal error that requires the node to stop, or an empty string.
     String failure();
 
-    /// `min.insync.replicas` of a topic, by its name.
+    /// Returns the `min.insync.replicas` of a topic.
     int minInsyncReplicas(String topic);
 
-    /// What clients were denied lately, the latest first.
+    /// Returns the recent authorization failures, newest first.
     List<Denial> denials();
 
-    /// What befell a group while this node coordinated it, oldest first.
+    /// Returns the rebalances of a group while this node was its coordinator, oldest first.
     List<Episode> storyOf(String group);
 
-    /// Where a group's offsets were, oldest first.
+    /// Returns the offset history of a group, oldest first.
     List<PastOffsets> pastOf(String group);
 
-    /// What will become of the segments of a topic's partitions here. Waits as [#partitions].
+    /// Returns the retention and compaction state of a topic's local segments. Blocks like
+    /// [#partitions].
     List<PartitionReport> segments(String topic);
 }

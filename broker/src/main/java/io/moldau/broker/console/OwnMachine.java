@@ -3,11 +3,11 @@ package io.moldau.broker.console;
 import com.sun.net.httpserver.HttpExchange;
 import java.net.InetAddress;
 
-/// Pages that name clients, users and groups are for whoever is on the node's machine already: the
-/// operator's port has no login, and no encryption that would let it ask for one.
+/// Restricts routes that name clients, users and groups to clients on the node's machine. The admin
+/// endpoint has no authentication, and no encryption that would protect credentials.
 final class OwnMachine {
     static final String REFUSAL =
-            "This page names clients, users and groups, so it is shown on the node's own machine only.\n";
+            "This route names clients, users and groups, so it is only available from the node's machine.\n";
 
     private OwnMachine() {}
 
@@ -16,7 +16,7 @@ final class OwnMachine {
                 exchange.getRemoteAddress().getAddress(), exchange.getLocalAddress().getAddress());
     }
 
-    /// @param dialled the address of this machine that the client reached
+    /// @param dialled the local address that the client connected to
     static boolean isHere(InetAddress client, InetAddress dialled) {
         return client.isLoopbackAddress() || client.equals(dialled);
     }

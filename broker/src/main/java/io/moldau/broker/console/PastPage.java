@@ -6,8 +6,8 @@ import io.moldau.metadata.PastOffsets;
 import java.util.Comparator;
 import java.util.List;
 
-/// Where a group's offsets were: a line for each time and partition, oldest first, with tabs
-/// between the fields. Topics that are gone are left out. For `moldau groups history`.
+/// Renders a group's offset history as tab-separated values, for `moldau groups history`. There is
+/// one line per time and partition, oldest first. Deleted topics are omitted.
 final class PastPage {
     private static final String HEAD =
             String.join("\t", "node", "atMs", "topic", "partition", "offset");

@@ -12,19 +12,19 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a node may be stopped now without anybody missing it.
+/// The effect that stopping a node would have on availability.
 ///
-/// @param offline partitions that nobody else could lead
-/// @param tooFew partitions that would fall below `min.insync.replicas`, or are below it already
-///   and would lose one more; `acks=all` is refused there
-/// @param quorum why the metadata quorum would be without a majority; empty when it would not
+/// @param offline the partitions that no other replica could lead
+/// @param tooFew the partitions that would fall below `min.insync.replicas`, or are already below
+///     it and would lose another replica; they reject `acks=all`
+/// @param quorum the reason why the metadata quorum would lose its majority; empty if it would not
 public record SafeToStop(List<String> offline, List<String> tooFew, String quorum) {
-    /// More than a person reads; the counts tell the rest.
+    /// The maximum number of partitions in each list of the response. The counts are not limited.
     private static final int NAMED_MAX = 100;
 
-    /// Judges one node by what the metadata says. Pure.
+    /// Evaluates one node against the metadata. Has no side effects.
     ///
-    /// @param minInsyncReplicas by topic name
+    /// @param minInsyncReplicas the setting's value by topic name
     public static SafeToStop judge(
             int nodeId,
             ClusterImage image,
@@ -68,7 +68,7 @@ public record SafeToStop(List<String> offline, List<String> tooFew, String quoru
         int needed = voters.size() / 2 + 1;
         return left >= needed
                 ? ""
-                : "%s of %s voters would be left, and %s are needed"
+                : "%s of %s voters would remain, but %s are required"
                         .formatted(left, voters.size(), needed);
     }
 
@@ -80,7 +80,7 @@ public record SafeToStop(List<String> offline, List<String> tooFew, String quoru
         return offline.isEmpty() && tooFew.isEmpty() && quorum.isEmpty();
     }
 
-    /// For the answer to an operator or a script.
+    /// Returns the fields of the JSON response.
     Map<String, Object> asMap() {
         var map = new LinkedHashMap<String, Object>();
         map.put("safe", isSafe());

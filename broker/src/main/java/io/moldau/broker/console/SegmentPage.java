@@ -4,9 +4,9 @@ import io.moldau.broker.partition.PartitionReport;
 import java.util.List;
 import java.util.Locale;
 
-/// What will become of a topic's segments on this node, as lines with tabs between the fields: for
-/// `moldau topics explain`, for `column -t` and for spreadsheets. Times are milliseconds since
-/// 1970; a field of what is not known is empty.
+/// Renders the retention and compaction state of a topic's local segments as tab-separated values,
+/// for `moldau topics explain`, `column -t` and spreadsheets. Timestamps are milliseconds since the
+/// epoch; an unknown value is an empty field.
 final class SegmentPage {
     static final String CONTENT_TYPE = "text/tab-separated-values; charset=utf-8";
 

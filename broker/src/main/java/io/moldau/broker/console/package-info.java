@@ -1,8 +1,7 @@
-/// The operator's port: health, metrics, and whether the node may be stopped.
+/// The admin endpoint: a small HTTP server for health checks, metrics and diagnostics.
 ///
-/// What lives here: a small HTTP server and what it answers. What it may touch: read sides only
-/// ([NodeView]), and [io.moldau.cli.text.Json]. Who calls it: `broker.app` starts it once the node
-/// serves; nothing on the way of a record knows of it.
+/// It only reads, through [NodeView], and uses [io.moldau.cli.text.Json] for output. `broker.app`
+/// starts it. The produce and fetch paths do not depend on it.
 @NullMarked
 package io.moldau.broker.console;
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
 
-/// What happened, where and when.
+/// One log event.
 record Event(
         long timeMs,
         Level level,

@@ -1,7 +1,7 @@
 package io.moldau.broker.logging;
 
-/// Turns an event into the line, or lines, that are written.
+/// Formats a log event as one or more lines.
 interface EventFormat {
-    /// @return with the line break at its end
+    /// @return the text, including the final line break
     String format(Event event);
 }

@@ -11,7 +11,7 @@ import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LoggingEventAware;
 
-/// One named logger. Markers are of no interest.
+/// One named logger. Markers are ignored.
 final class EventLogger extends LegacyAbstractLogger implements LoggingEventAware {
     private static final long serialVersionUID = 1;
 
@@ -57,7 +57,7 @@ final class EventLogger extends LegacyAbstractLogger implements LoggingEventAwar
         return threshold.lets(Level.ERROR);
     }
 
-    /// An event with keys and values; SLF4J has asked for its level already.
+    /// Logs an event with key-value pairs. SLF4J has already checked its level.
     @Override
     public void log(LoggingEvent event) {
         Object[] arguments = event.getArgumentArray();

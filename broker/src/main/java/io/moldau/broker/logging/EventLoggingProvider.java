@@ -7,7 +7,7 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/// How SLF4J finds us.
+/// The service provider that SLF4J loads.
 public final class EventLoggingProvider implements SLF4JServiceProvider {
     private final IMarkerFactory markers = new BasicMarkerFactory();
     private final MDCAdapter context = new NOPMDCAdapter();
@@ -34,6 +34,6 @@ public final class EventLoggingProvider implements SLF4JServiceProvider {
 
     @Override
     public void initialize() {
-        // Everything is ready when the classes are loaded.
+        // Class initialization does all the setup.
     }
 }

@@ -10,14 +10,14 @@ import java.util.logging.LogRecord;
 import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
-/// Hands events of `java.util.logging`, which gRPC writes to, on to our log.
+/// Forwards events from `java.util.logging`, which gRPC uses, to SLF4J.
 ///
-/// The JDK makes an instance of [Setup] when that log is first used ([Logging#install]), so a start
-/// that never uses it pays nothing.
+/// The JDK instantiates [Setup] when `java.util.logging` is first used (see [Logging#install]), so
+/// this adds no startup time if it is never used.
 public final class JdkLogForwarding extends Handler {
     private static final SimpleFormatter FORMATTER = new SimpleFormatter();
 
-    /// The whole configuration of the JDK's log: one handler, from the level that is our usual one.
+    /// Configures `java.util.logging` with one handler and the default level, INFO.
     public static final class Setup {
         private static final String LINES =
                 "handlers=" + JdkLogForwarding.class.getName() + "\n.level=INFO\n";
@@ -54,11 +54,11 @@ public final class JdkLogForwarding extends Handler {
 
     @Override
     public void flush() {
-        // Every event is written at once.
+        // Events are not buffered.
     }
 
     @Override
     public void close() {
-        // The error stream stays open.
+        // Standard error stays open.
     }
 }

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Set;
 import org.slf4j.event.KeyValuePair;
 
-/// One JSON object a line, for machines: `time`, `level`, `logger`, `thread`, `message`, then the
-/// event's own keys, then `error` and `stack` of a failure.
+/// Formats each event as one line of JSON: `time`, `level`, `logger`, `thread` and `message`, then
+/// the event's key-value pairs, then `error` and `stack` if there is an exception.
 final class JsonFormat implements EventFormat {
     private static final Set<String> OWN_KEYS =
             Set.of("time", "level", "logger", "thread", "message", "error", "stack");
@@ -30,7 +30,7 @@ final class JsonFormat implements EventFormat {
     }
 
     private static void fact(StringBuilder line, KeyValuePair fact) {
-        // Two equal keys in one object would leave it to the reader which one counts.
+        // Avoid duplicate keys, which JSON parsers resolve differently.
         String key = OWN_KEYS.contains(fact.key) ? "_" + fact.key : fact.key;
         switch (fact.value) {
             case Integer number -> raw(line, key, number);

@@ -6,29 +6,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/// Which logger writes from which level on: the longest name that leads to it decides.
+/// Holds the loggers and their configured levels. The longest configured prefix of a logger's name
+/// determines its level.
 ///
-/// Read by every logger when a level changes, so that the hot path only compares two numbers.
+/// Each change is copied to all loggers, so that the hot path only compares two numbers.
 final class Levels {
     static final String ROOT = "root";
 
     private final Map<String, Threshold> set = new ConcurrentHashMap<>();
     private final Map<String, EventLogger> loggers = new ConcurrentSkipListMap<>();
 
-    /// Libraries that tell more than an operator wants to know.
+    /// Sets the defaults, which reduce the output of verbose libraries.
     Levels() {
         set.put(ROOT, Threshold.INFO);
         set.put("org.apache.ratis", Threshold.WARN);
-        // Tells of every orderly stop as if it were none.
+        // Logs a warning at every clean shutdown.
         set.put(
                 "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker",
                 Threshold.ERROR);
-        // While a node is away, Ratis tells of every attempt to reach it, with a stack trace.
+        // Logs a stack trace for every attempt to reach a node that is down.
         set.put("org.apache.ratis.server.leader", Threshold.ERROR);
-        // So it does when all nodes stop at once, and there is no successor left.
+        // Logs a stack trace when all nodes stop at once and there is no successor.
         set.put("org.apache.ratis.server.impl.TransferLeadership", Threshold.ERROR);
-        // A peer that was killed while something was sent to it: a stack trace each time, and the
-        // end of its streams says it already.
+        // Logs a stack trace whenever a peer is killed during a write. The closed streams already
+        // report that.
         set.put("io.grpc.netty", Threshold.ERROR);
         set.put("org.apache.kafka", Threshold.WARN);
         set.put("io.netty", Threshold.WARN);
@@ -55,7 +56,7 @@ final class Levels {
         }
     }
 
-    /// @param threshold empty to follow the name above again; the root then goes back to INFO
+    /// @param threshold empty to inherit the parent's level again, or to reset the root to INFO
     void set(String name, Optional<Threshold> threshold) {
         if (threshold.isPresent()) {
             set.put(name, threshold.get());

@@ -6,13 +6,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 
-/// The format and the levels of the log.
+/// Configures the log format and levels.
 ///
-/// At start they come from the environment or the system properties of the same meaning:
+/// The initial values come from environment variables or the equivalent system properties:
 /// `MOLDAU_LOG_FORMAT` (`moldau.log.format`) is `text` or `json`; `MOLDAU_LOG_LEVEL`
 /// (`moldau.log.level`) is a level, or a list such as `warn,io.moldau.quorum=debug`.
 public final class Logging {
-    /// How an event is written.
+    /// The output format.
     public enum Format {
         TEXT,
         JSON
@@ -29,7 +29,7 @@ public final class Logging {
 
     private Logging() {}
 
-    /// Brings in what libraries write through `java.util.logging`. To be called once, before them.
+    /// Forwards `java.util.logging` to this log. Must be called once, before any library uses it.
     public static void install() {
         System.setProperty(
                 "java.util.logging.config.class", JdkLogForwarding.Setup.class.getName());
@@ -43,7 +43,7 @@ public final class Logging {
         OUTPUT.format(format);
     }
 
-    /// The loggers that there are, by name, and `root`.
+    /// Returns the level of `root` and of each existing logger, by name.
     public static Map<String, Threshold> levels() {
         Map<String, Threshold> levels = new TreeMap<>();
         levels.put(Levels.ROOT, LEVELS.thresholdOf(Levels.ROOT));
@@ -51,13 +51,13 @@ public final class Logging {
         return levels;
     }
 
-    /// @param logger a name, of which all that begin with it follow, or `root`
-    /// @param threshold empty to undo an earlier one
+    /// @param logger `root`, or a logger name, which also applies to the loggers below it
+    /// @param threshold empty to remove the configured level
     public static void setLevel(String logger, Optional<Threshold> threshold) {
         LEVELS.set(logger, threshold);
     }
 
-    /// @param levels as in `MOLDAU_LOG_LEVEL`; what is no level is passed over
+    /// @param levels in the format of `MOLDAU_LOG_LEVEL`; invalid levels are ignored
     public static void setLevels(String levels) {
         COMMA.splitAsStream(levels)
                 .map(String::strip)

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The error stream, in one of the two formats.
+/// Writes log events to standard error in the configured format.
 ///
-/// Each event is handed over in one write, so that those of two threads do not mix.
+/// Each event is a single write, so that events from different threads do not interleave.
 final class Output {
     private static final Path ERROR_STREAM = Path.of("/proc/self/fd/2");
 
@@ -24,7 +24,7 @@ final class Output {
 
     void write(Event event) {
         byte[] line = format.format(event).getBytes(StandardCharsets.UTF_8);
-        // Asked each time: tests and embedders put another stream in its place.
+        // Read on every write, because tests and embedding applications replace the stream.
         PrintStream stream = System.err;
         stream.write(line, 0, line.length);
         stream.flush();
@@ -38,10 +38,11 @@ final class Output {
         };
     }
 
-    /// Java cannot ask about the error stream alone; Linux can.
+    /// Returns true if standard error is a terminal. Java cannot check that stream alone, but Linux
+    /// exposes it in `/proc`.
     ///
-    /// @param stream where it says what the error stream is
-    @SuppressWarnings("SystemConsoleNull") // Since Java 25 it is again, where nobody is at one.
+    /// @param stream the symbolic link for the stream's file descriptor
+    @SuppressWarnings("SystemConsoleNull") // Java 25 returns null without a terminal.
     static boolean isTerminal(Path stream) {
         try {
             String target = Files.readSymbolicLink(stream).toString();

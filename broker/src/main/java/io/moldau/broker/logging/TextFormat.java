@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
 
-/// `2026-11-21T09:30:00.123Z WARN broker.net message key=value …`, for people.
+/// Formats events for people: `2026-11-21T09:30:00.123Z WARN broker.net message key=value …`.
 ///
-/// What comes from outside cannot forge a line: control characters are written as escapes. A
-/// failure's stack trace follows on lines of its own.
+/// Control characters are escaped, so that external input cannot forge a line. A stack trace
+/// follows on separate lines.
 final class TextFormat implements EventFormat {
     private static final String OURS = "io.moldau.";
     private static final String DIM = "\033[2m";
@@ -50,7 +50,7 @@ final class TextFormat implements EventFormat {
         return line.toString();
     }
 
-    /// Our own events are placed by their room, everybody else's by their full name.
+    /// Shortens the name of a Moldau logger to its package. Other loggers keep their full name.
     private static String place(String logger) {
         int end = logger.lastIndexOf('.');
         return logger.startsWith(OURS) && end > OURS.length()

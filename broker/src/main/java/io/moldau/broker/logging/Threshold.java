@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.event.Level;
 
-/// From which level on events are written. Kafka's `FATAL` is SLF4J's `ERROR`.
+/// The lowest level that a logger writes. Kafka's `FATAL` maps to SLF4J's `ERROR`.
 public enum Threshold {
     TRACE(Level.TRACE.toInt()),
     DEBUG(Level.DEBUG.toInt()),

@@ -2,7 +2,8 @@ package io.moldau.broker.logging;
 
 import java.time.LocalDate;
 
-/// ISO-8601 times in UTC, without the formatter that would cost a start its milliseconds.
+/// Formats ISO-8601 timestamps in UTC. Avoids `DateTimeFormatter`, which adds milliseconds to
+/// startup.
 final class Timestamps {
     private static final long DAY_MS = 86_400_000;
 

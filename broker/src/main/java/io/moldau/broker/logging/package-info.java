@@ -1,11 +1,12 @@
-/// The log of events: one line each on the error stream, as text or as JSON.
+/// Application logging: one line per event on standard error, as text or JSON.
 ///
-/// What lives here: an SLF4J provider small enough to be loaded in a few milliseconds, its two
-/// formats, and the levels. What it may touch: nothing of the broker. Who calls it: everyone,
-/// through SLF4J; `cli` and the admin handlers through [Logging].
+/// The package is an SLF4J provider that loads in a few milliseconds. It depends on no other broker
+/// package. All code logs through SLF4J; `cli` and the admin handlers configure it through
+/// [Logging].
 ///
-/// Our own because the broker must be up in well under a second and events carry keys and values:
-/// the ready-made backends either read a configuration by reflection or drop the pairs.
+/// Moldau has its own provider because the broker must start in well under a second and events
+/// carry key-value pairs. The existing backends either load their configuration by reflection or
+/// drop the pairs.
 @NullMarked
 package io.moldau.broker.logging;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Counts what becomes of partitions, as the metadata tells it: of in-sync replicas where this node
-/// leads, and of leaders where it is the controller.
+/// Counts partition changes in the metadata: ISR changes of the partitions that this node leads,
+/// and leader changes while it is the controller.
 public final class ClusterChanges implements ImageListener {
     private final int nodeId;
     private final LongAdder isrShrinks = new LongAdder();
@@ -62,22 +62,22 @@ public final class ClusterChanges implements ImageListener {
         }
     }
 
-    /// How often a replica fell out of sync with a partition that this node leads.
+    /// Returns the number of ISR shrinks of partitions that this node leads.
     long isrShrinks() {
         return isrShrinks.sum();
     }
 
-    /// How often one came back.
+    /// Returns the number of ISR expansions of partitions that this node leads.
     long isrExpands() {
         return isrExpands.sum();
     }
 
-    /// How often a partition got another leader while this node was the controller.
+    /// Returns the number of leader changes while this node was the controller.
     long leaderChanges() {
         return leaderChanges.sum();
     }
 
-    /// How often that was one that may lack what was committed.
+    /// Returns how many of those changes elected a leader that may lack committed records.
     long uncleanLeaders() {
         return uncleanLeaders.sum();
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// The cluster as its controller sees it. The other nodes know the same and say 0, or nothing, so
-/// that sums are right.
+/// The cluster-wide metrics that the controller reports. Other nodes report 0 or omit the series,
+/// so that sums are correct.
 final class ClusterMetrics {
     private static final String CONTROLLER = "kafka_controller_kafkacontroller_";
 
@@ -21,7 +21,7 @@ final class ClusterMetrics {
 
     private ClusterMetrics(NodeFigures node, Families into) {
         this.image = node.image();
-        // Without a majority there is none, and the metadata still names the last one.
+        // Without a majority there is no controller, but the metadata still names the last one.
         this.controls =
                 image.controllerId() == node.nodeId() && node.quorum().leaderId() == node.nodeId();
         this.into = into;
@@ -38,24 +38,24 @@ final class ClusterMetrics {
     }
 
     private void controller() {
-        count("activecontrollercount", "1 on the controller", 1);
+        count("activecontrollercount", "1 on the active controller", 1);
         count(
                 "offlinepartitionscount",
-                "Partitions that nobody leads",
+                "Partitions without a leader",
                 partitions(p -> p.leader() == PartitionImage.NO_LEADER));
         count(
                 "preferredreplicaimbalancecount",
-                "Partitions that another than their first replica leads",
+                "Partitions whose leader is not the preferred replica",
                 partitions(p -> p.leader() != p.replicas().getFirst()));
         count("globaltopiccount", "Topics", image.topics().size());
         count("globalpartitioncount", "Partitions", partitions(_ -> true));
         long fenced = image.brokers().stream().filter(NodeImage::fenced).count();
-        count("fencedbrokercount", "Nodes that the controller does not count on", fenced);
-        count("activebrokercount", "Nodes that it counts on", image.brokers().size() - fenced);
+        count("fencedbrokercount", "Fenced brokers", fenced);
+        count("activebrokercount", "Unfenced brokers", image.brokers().size() - fenced);
     }
 
     private void count(String name, String help, long value) {
-        into.gauge(CONTROLLER + name, help + "; 0 elsewhere", controls ? value : 0);
+        into.gauge(CONTROLLER + name, help + "; 0 on nodes other than the controller", controls ? value : 0);
     }
 
     private long partitions(Predicate<PartitionImage> condition) {
@@ -72,10 +72,10 @@ final class ClusterMetrics {
                 image.nodes().entrySet().stream()
                         .filter(node -> node.getValue().isBroker() && !node.getValue().fenced())
                         .toList();
-        into.gauge("kafka_brokers", "Nodes that serve clients", alive.size());
+        into.gauge("kafka_brokers", "Brokers that serve clients", alive.size());
         into.info(
                 "kafka_broker",
-                "A node and its first listener",
+                "The id of a broker and the address of its first listener",
                 alive.stream().map(ClusterMetrics::info).toArray(InfoDataPointSnapshot[]::new));
     }
 
@@ -106,19 +106,19 @@ final class ClusterMetrics {
     private void changes(ClusterChanges changes) {
         into.counter(
                 "kafka_controller_controllerstats_uncleanleaderelections",
-                "Leaders that may lack committed records, while this node was the controller",
+                "Unclean leader elections while this node was the controller",
                 changes.uncleanLeaders());
         into.counter(
                 "moldau_leader_changes",
-                "Partitions that got another leader, while this node was the controller",
+                "Partition leader changes while this node was the controller",
                 changes.leaderChanges());
         into.counter(
                 "kafka_server_replicamanager_isrshrinks",
-                "Replicas that fell out of sync with a leader on this node",
+                "ISR shrinks of partitions that this node leads",
                 changes.isrShrinks());
         into.counter(
                 "kafka_server_replicamanager_isrexpands",
-                "Replicas that came in sync with a leader on this node",
+                "ISR expansions of partitions that this node leads",
                 changes.isrExpands());
     }
 }

@@ -27,7 +27,7 @@ public final class Collector {
         this.settings = settings;
     }
 
-    /// Empty if no endpoint is configured or the export is turned off.
+    /// Returns empty if no endpoint is configured or the export is disabled.
     public static Optional<Collector> of(BrokerConfig config) {
         return OtlpSettings.endpoint(config)
                 .map(address -> new Collector(address, OtlpSettings.of(config)));
@@ -37,9 +37,9 @@ public final class Collector {
         return address;
     }
 
-    /// Only opens a connection.
+    /// Opens and closes a connection without sending a request.
     ///
-    /// @throws IOException the collector is unreachable
+    /// @throws IOException if the collector is unreachable
     void reach() throws IOException {
         var url = address.toURL(); // Unlike URI, it parses host names with an underscore.
         int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
@@ -48,8 +48,8 @@ public final class Collector {
         }
     }
 
-    /// @return what the collector rejected or warns of; the default instance if nothing
-    /// @throws IOException the request failed as a whole
+    /// @return the rejected data points and warnings; the default instance if there are none
+    /// @throws IOException if the whole request failed
     ExportMetricsPartialSuccess send(ExportMetricsServiceRequest metrics) throws IOException {
         var connection = open();
         try (var body =

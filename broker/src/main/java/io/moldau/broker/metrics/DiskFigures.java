@@ -3,11 +3,11 @@ package io.moldau.broker.metrics;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.Room;
 
-/// What one data directory of this node is like at one moment.
+/// A snapshot of the state of one data directory.
 ///
-/// @param freeBytes that may be written before the disk is full
-/// @param minFreeBytes below which producers are refused
-/// @param problem one sentence; empty when there is none
+/// @param freeBytes the bytes that can be written before the disk is full
+/// @param minFreeBytes the free space below which produce requests are rejected
+/// @param problem a description of the directory's problem; empty if there is none
 public record DiskFigures(
         String directory,
         boolean online,

@@ -2,27 +2,27 @@ package io.moldau.broker.metrics;
 
 import java.util.concurrent.TimeUnit;
 
-/// Remembers what a figure was some time ago, so that one can tell what it did of late, however
-/// often and by however many it is asked for. Used by one thread.
+/// Keeps an earlier sample of a metric, so that its recent change can be computed independently of
+/// how often, and by how many scrapers, it is read. Not thread-safe.
 final class Earlier<T> {
     private final long windowNanos;
     private Reading<T> older;
     private Reading<T> newer;
 
-    /// @param nanos when it was read
+    /// @param nanos the time of the sample
     record Reading<T>(T value, long nanos) {}
 
-    /// @param first what it was at `nowNanos`
+    /// @param first the value at `nowNanos`
     Earlier(T first, long nowNanos, long windowSeconds) {
         this.windowNanos = TimeUnit.SECONDS.toNanos(windowSeconds);
         this.older = new Reading<>(first, nowNanos);
         this.newer = older;
     }
 
-    /// Takes note of what it is now.
+    /// Records the current value.
     ///
-    /// @return what it was between one window and two ago, or at the last reading if that is longer
-    ///   ago
+    /// @return a sample that is between one and two windows old, or the previous sample if that is
+    ///     older
     Reading<T> than(T now, long nowNanos) {
         if (nowNanos - newer.nanos >= windowNanos) {
             older = newer;

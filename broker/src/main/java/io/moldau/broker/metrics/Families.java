@@ -12,18 +12,18 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// The metrics of one reading, name by name, on their way to whoever asked. They live no longer
-/// than it: tens of thousands of meters would be a burden while nobody looks at them.
+/// Receives the metric families of one scrape or export. They exist only for its duration, because
+/// tens of thousands of permanent meters would cost memory and time even when they are not read.
 ///
-/// What has many rows is handed over row by row, and costs a tenth of what the library would take
-/// for it; of the rest the library makes snapshots.
+/// Families with many series are passed as [Rows], at a tenth of the cost of the Prometheus
+/// library's snapshots. All others are passed as snapshots.
 abstract class Families {
-    /// One value for each row; NaN leaves a row out.
+    /// Adds a gauge with one series per row. Rows whose value is NaN are omitted.
     abstract <T> void gauges(String name, String help, Rows<T> rows, ToDoubleFunction<T> value);
 
-    /// One value for each row.
+    /// Adds a counter with one series per row.
     ///
-    /// @param name without the `_total` that it will end with
+    /// @param name without the `_total` suffix
     abstract <T> void counters(String name, String help, Rows<T> rows, ToDoubleFunction<T> value);
 
     abstract void add(MetricSnapshot family);
@@ -39,7 +39,7 @@ abstract class Families {
         gauge(name, help, (double) value);
     }
 
-    /// @param name without the `_total` that it will end with
+    /// @param name without the `_total` suffix
     void counter(String name, String help, double value) {
         add(
                 new CounterSnapshot(
@@ -47,12 +47,12 @@ abstract class Families {
                         List.of(new CounterDataPointSnapshot(value, Labels.EMPTY, null, 0))));
     }
 
-    /// See the other one.
+    /// @param name without the `_total` suffix
     void counter(String name, String help, long value) {
         counter(name, help, (double) value);
     }
 
-    /// @param name without the `_info` that it will end with
+    /// @param name without the `_info` suffix
     void info(String name, String help, InfoDataPointSnapshot... points) {
         add(new InfoSnapshot(new MetricMetadata(name, help), List.of(points)));
     }

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// How far groups are behind, as `kafka_exporter` names it. The leader of a partition tells, and of
-/// the members the group's coordinator.
+/// Consumer group metrics, under the names that `kafka_exporter` uses. The partition's leader
+/// reports the lag, and the group's coordinator reports the members.
 final class GroupMetrics {
     private static final int ROWS_MAX = 50_000;
 
@@ -49,7 +49,7 @@ final class GroupMetrics {
     static void add(List<Expiry> expiring, Families into, LeftOut leftOut) {
         into.gauges(
                 "moldau_consumergroup_offsets_expire_seconds",
-                "Seconds until the group's offsets are forgotten; told of those that have a day left",
+                "Seconds until the group's offsets expire; reported only during the last day",
                 leftOut.bounded(
                         "expiring",
                         Rows.of(expiring, group -> List.of("consumergroup", group.groupId())),
@@ -74,17 +74,17 @@ final class GroupMetrics {
     private static void partitions(Rows<GroupLag> lags, Families into) {
         into.gauges(
                 "kafka_consumergroup_current_offset",
-                "Offset that the group has committed",
+                "Committed offset of the group",
                 lags,
                 GroupLag::committed);
         into.gauges(
                 "kafka_consumergroup_lag",
-                "Records that the group has yet to read",
+                "Records that the group has not consumed yet",
                 lags,
                 GroupLag::records);
         into.gauges(
                 "kafka_consumergroup_lag_seconds",
-                "Age of the first record that the group has yet to read; 0 when there is none",
+                "Age of the first record that the group has not consumed; 0 if there is none",
                 lags,
                 GroupLag::seconds);
     }
@@ -92,12 +92,12 @@ final class GroupMetrics {
     private static void topics(Rows<Map.Entry<GroupTopic, Sum>> sums, Families into) {
         into.gauges(
                 "kafka_consumergroup_current_offset_sum",
-                "Offsets that the group has committed, of the partitions led here",
+                "Sum of the group's committed offsets over the partitions that this node leads",
                 sums,
                 sum -> sum.getValue().committed);
         into.gauges(
                 "kafka_consumergroup_lag_sum",
-                "Records that the group has yet to read, of the partitions led here",
+                "Sum of the group's lag over the partitions that this node leads",
                 sums,
                 sum -> sum.getValue().records);
     }

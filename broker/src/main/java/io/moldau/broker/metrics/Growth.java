@@ -2,7 +2,7 @@ package io.moldau.broker.metrics;
 
 import java.util.concurrent.TimeUnit;
 
-/// How fast something that is counted has grown of late. Used by one thread.
+/// Computes the recent rate of a counter. Not thread-safe.
 final class Growth {
     private static final long WINDOW_S = 10;
 

@@ -6,21 +6,23 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a scrape from growing without bound, and says so when it does. Used by one thread.
+/// Limits the number of series in a scrape and reports how many were dropped. Not thread-safe.
 final class LeftOut {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeftOut.class);
 
     private final Map<String, Integer> counts = new TreeMap<>();
 
-    /// The first `max` rows: the same ones in every scrape, as long as none come or go.
+    /// Returns the first `max` rows. They are the same in every scrape unless rows are added or
+    /// removed.
     <T> Rows<T> bounded(String what, Rows<T> rows, int max) {
         int over = Math.max(0, rows.size() - max);
-        tell(what, max, over);
+        recordDropped(what, max, over);
         return rows.upTo(max);
     }
 
-    /// Something is bounded elsewhere.
-    void tell(String what, int shown, int over) {
+    /// Records the number of dropped series. Called directly for limits that are enforced
+    /// elsewhere.
+    void recordDropped(String what, int shown, int over) {
         int before = counts.getOrDefault(what, 0);
         counts.put(what, over);
         if (over > 0 && before == 0) {
@@ -28,14 +30,14 @@ final class LeftOut {
                     .addKeyValue("what", what)
                     .addKeyValue("shown", shown)
                     .addKeyValue("leftOut", over)
-                    .log("/metrics does not show all: there are too many");
+                    .log("dropping metric series: the limit is exceeded");
         }
     }
 
     void tell(Families into) {
         into.gauges(
                 "moldau_metrics_left_out",
-                "What /metrics does not show, since there is too much of it",
+                "Series dropped from /metrics because a limit is exceeded",
                 Rows.of(counts.entrySet(), count -> List.of("what", count.getKey())),
                 Map.Entry::getValue);
     }

@@ -4,15 +4,16 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.storage.LogStore;
 import java.util.List;
 
-/// What a node does for its logs beside serving them: recovery, compaction and scrub.
+/// Statistics of a node's log recovery, compaction and scrubbing.
 ///
-/// @param recovery one sentence about the recovery after an unclean stop; empty when it is over
-/// @param maxDirtyPercent of all logs that are compacted, the largest share that was not yet
-/// @param sinceSurveyMs since logs were last looked over for compaction
-/// @param cleanSeconds how long the last compaction of a log took
-/// @param bufferPercent how much of the memory for keys it needed
-/// @param recopyPercent how much of what it read it wrote again
-/// @param scrubbedBytes how much of closed segments was read since the start
+/// @param recovery the progress of the recovery after an unclean shutdown; empty once it is
+///     complete
+/// @param maxDirtyPercent the highest dirty ratio of all compacted logs
+/// @param sinceSurveyMs the time since the cleaner last checked the logs
+/// @param cleanSeconds the duration of the last compaction
+/// @param bufferPercent the utilization of the deduplication buffer in the last compaction
+/// @param recopyPercent the percentage of the bytes read that the last compaction rewrote
+/// @param scrubbedBytes the bytes that the scrubber has read since startup
 public record LogFigures(
         String recovery,
         List<OfDirectory> directories,
@@ -22,11 +23,11 @@ public record LogFigures(
         double bufferPercent,
         double recopyPercent,
         long scrubbedBytes) {
-    /// The same of one data directory.
+    /// The statistics of one data directory.
     ///
-    /// @param logsToRecover that are still to be
-    /// @param uncleanable logs that cannot be compacted, since something failed
-    /// @param scrubEndedMs when all of its closed segments had last been read; 0 for never
+    /// @param logsToRecover the logs that remain to be recovered
+    /// @param uncleanable the logs that cannot be compacted because of an error
+    /// @param scrubEndedMs when the last complete scrub ended; 0 if none has
     public record OfDirectory(
             String directory, int logsToRecover, int uncleanable, long scrubEndedMs) {
         private static OfDirectory of(DataDir directory, LogStore store) {
@@ -43,7 +44,7 @@ public record LogFigures(
         }
     }
 
-    /// @param nowNanos by the clock that the cleaner goes by
+    /// @param nowNanos the current time on the cleaner's clock
     public static LogFigures of(LogStore store, long nowNanos) {
         var cleaning = store.cleaning();
         return new LogFigures(

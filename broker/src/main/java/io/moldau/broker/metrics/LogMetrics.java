@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.moldau.broker.metrics.LogFigures.OfDirectory;
 import java.util.function.ToDoubleFunction;
 
-/// Recovery, compaction and scrub for Prometheus, under Kafka's names where Kafka has them:
-/// `kafka.log:type=LogCleaner,name=max-clean-time-secs` and so on.
+/// Metrics of log recovery, compaction and scrubbing. They use Kafka's names where those exist,
+/// such as `kafka.log:type=LogCleaner,name=max-clean-time-secs`.
 final class LogMetrics {
     private final NodeFigures node;
     private final MeterRegistry into;
@@ -27,38 +27,38 @@ final class LogMetrics {
     private void cleaner() {
         gauge(
                 "kafka.log.logcleaner.max.clean.time.secs",
-                "How long the last compaction of a log took",
+                "Duration of the last log compaction",
                 LogFigures::cleanSeconds);
         gauge(
                 "kafka.log.logcleaner.max.buffer.utilization.percent",
-                "How much of the memory for keys the last compaction needed",
+                "Utilization of the deduplication buffer in the last compaction",
                 LogFigures::bufferPercent);
         gauge(
                 "kafka.log.logcleaner.cleaner.recopy.percent",
-                "How much of what it read the last compaction wrote again",
+                "Percentage of the bytes read that the last compaction rewrote",
                 LogFigures::recopyPercent);
         gauge(
                 "kafka.log.logcleanermanager.max.dirty.percent",
-                "Of all logs that are compacted, the largest share that was not yet",
+                "Highest dirty percentage of all compacted logs",
                 LogFigures::maxDirtyPercent);
         gauge(
                 "kafka.log.logcleanermanager.time.since.last.run.ms",
-                "Since logs were last looked over for compaction",
+                "Milliseconds since the log cleaner last checked the logs",
                 LogFigures::sinceSurveyMs);
     }
 
     private void damage() {
         Gauge.builder("moldau.log.stray.partitions", node, NodeFigures::strayPartitions)
-                .description("Partition directories that were set aside instead of deleted")
+                .description("Stray partition directories, which were renamed instead of deleted")
                 .register(into);
         FunctionCounter.builder("moldau.log.damages", node, NodeFigures::damagesFound)
-                .description("How often damage was found in a log")
+                .description("Log corruptions detected")
                 .register(into);
         FunctionCounter.builder("moldau.log.repairs", node, NodeFigures::repairsBegun)
-                .description("How often damaged records were taken away to be fetched again")
+                .description("Repairs that truncated corrupt records to replicate them again")
                 .register(into);
         FunctionCounter.builder("moldau.log.scrub.bytes", node, n -> n.logs().scrubbedBytes())
-                .description("Bytes of closed segments that the scrub has read")
+                .description("Segment bytes that the scrubber has read")
                 .register(into);
     }
 
@@ -67,19 +67,19 @@ final class LogMetrics {
                 directory,
                 "kafka.log.logmanager.remaininglogstorecover",
                 "dir",
-                "Logs that are still to be recovered after an unclean stop",
+                "Logs that remain to be recovered after an unclean shutdown",
                 OfDirectory::logsToRecover);
         of(
                 directory,
                 "kafka.log.logcleanermanager.uncleanable.partitions.count",
                 "logdirectory",
-                "Logs that cannot be compacted, since something failed",
+                "Logs that cannot be compacted because of an error",
                 OfDirectory::uncleanable);
         of(
                 directory,
                 "moldau.log.scrub.ended.seconds",
                 "directory",
-                "When all closed segments had last been read, in seconds since 1970; 0 for never",
+                "End of the last complete scrub, in seconds since the epoch; 0 if there was none",
                 figures -> figures.scrubEndedMs() / 1e3);
     }
 

@@ -21,10 +21,10 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A node's figures for Prometheus, read when they are asked for. Used by one thread.
+/// Collects a node's metrics on demand and renders them for Prometheus. Not thread-safe.
 ///
-/// What there is one of is a meter of Micrometer's registry; what there are many of is made for one
-/// scrape, by [NodeCollector].
+/// Metrics with few series are meters in a Micrometer registry. [NodeCollector] creates those with
+/// many series for each scrape.
 public final class Metrics {
     private static final ExpositionFormatWriter TEXT = PrometheusTextFormatWriter.create();
     private static final ExpositionFormatWriter OPEN_METRICS = OpenMetricsTextFormatWriter.create();
@@ -39,14 +39,14 @@ public final class Metrics {
         this.node = node;
     }
 
-    /// One reading of everything.
+    /// The response to one scrape.
     ///
-    /// @param body its first `length` bytes; not to be changed
-    @SuppressWarnings("ArrayRecordComponent") // Compared by nobody.
+    /// @param body valid up to `length`; must not be modified
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Page(String contentType, byte[] body, int length) {}
 
-    /// @param accepted the header `Accept`: OpenMetrics where it is asked for, else Prometheus's
-    ///   text
+    /// @param accepted the `Accept` header, which selects OpenMetrics or, by default, the
+    ///     Prometheus text format
     public Page scrape(@Nullable String accepted) {
         boolean open = OPEN_METRICS.accepts(accepted);
         var writer = open ? OPEN_METRICS : TEXT;
@@ -68,7 +68,8 @@ public final class Metrics {
         meters.scrape().forEach(into::add);
     }
 
-    /// Made at the first scrape: a node that nobody scrapes does without.
+    /// Creates the registry at the first scrape, so that a node that is never scraped does not need
+    /// one.
     private PrometheusMeterRegistry registry() {
         if (registry == null) {
             var made = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -94,11 +95,11 @@ public final class Metrics {
     }
 
     private void quorum(MeterRegistry into) {
-        gauge(into, "moldau.quorum.term", "Raft's term", n -> n.quorum().leaderEpoch());
+        gauge(into, "moldau.quorum.term", "Current Raft term", n -> n.quorum().leaderEpoch());
         gauge(
                 into,
                 "moldau.quorum.leader",
-                "Node id of the quorum's leader, -1 while there is none",
+                "Node id of the quorum leader; -1 if there is none",
                 n -> n.quorum().leaderId());
         gauge(
                 into,
@@ -108,7 +109,7 @@ public final class Metrics {
         gauge(
                 into,
                 "moldau.quorum.observers",
-                "Nodes that follow the metadata quorum without a vote",
+                "Observers of the metadata quorum",
                 n -> n.quorum().observers().size());
         FunctionCounter.builder("moldau.quorum.committed", node, n -> n.quorum().highWatermark())
                 .description("Log entries that the metadata quorum has committed")
@@ -119,46 +120,46 @@ public final class Metrics {
     }
 
     private void cluster(MeterRegistry into) {
-        gauge(into, "moldau.nodes", "Nodes that are registered", n -> n.image().nodes().size());
+        gauge(into, "moldau.nodes", "Registered nodes", n -> n.image().nodes().size());
         gauge(
                 into,
                 "moldau.nodes.fenced",
-                "Nodes that the controller does not count on",
+                "Fenced nodes",
                 n -> n.image().nodes().values().stream().filter(m -> m.fenced()).count());
-        gauge(into, "moldau.topics", "Topics of the cluster", n -> n.image().topics().size());
+        gauge(into, "moldau.topics", "Topics in the cluster", n -> n.image().topics().size());
         gauge(
                 into,
                 "moldau.partitions.leaderless",
-                "Partitions of the cluster that nobody leads",
+                "Partitions in the cluster without a leader",
                 n -> count(n, p -> p.leader() == PartitionImage.NO_LEADER));
         gauge(
                 into,
                 "moldau.partitions.under.replicated",
-                "Partitions of the cluster with a replica out of sync",
+                "Under-replicated partitions in the cluster",
                 n -> count(n, p -> p.isr().size() < p.replicas().size()));
     }
 
-    /// Under the names that dashboards look for.
+    /// Uses the names that dashboards expect.
     private void descriptors(MeterRegistry into) {
-        gauge(into, "process.open.fds", "File descriptors in use", NodeFigures::descriptorsUsed);
+        gauge(into, "process.open.fds", "Open file descriptors", NodeFigures::descriptorsUsed);
         gauge(
                 into,
                 "process.max.fds",
-                "File descriptors that the process may have",
+                "Maximum number of open file descriptors",
                 NodeFigures::descriptorsMax);
     }
 
-    /// The names are Kafka's, where Kafka has them: `kafka.log:type=LogManager` and so on.
+    /// Uses Kafka's names where those exist, such as `kafka.log:type=LogManager`.
     private void disks(MeterRegistry into) {
         gauge(
                 into,
                 "kafka.log.logmanager.offlinelogdirectorycount",
-                "Data directories whose disk has failed",
+                "Data directories that are offline",
                 n -> n.disks().stream().filter(disk -> !disk.online()).count());
         gauge(
                 into,
                 "kafka.server.replicamanager.offlinereplicacount",
-                "Replicas of this node that cannot be used: their disk or their log has failed",
+                "Replicas on this node that are offline because their disk or log has failed",
                 NodeFigures::offlineReplicas);
     }
 
@@ -168,28 +169,28 @@ public final class Metrics {
                 "kafka.log.logmanager.logdirectoryoffline",
                 "logdirectory",
                 directory,
-                "1 where the disk has failed",
+                "1 if the data directory is offline",
                 disk -> disk.online() ? 0 : 1);
         disk(
                 into,
                 "moldau.disk.free.bytes",
                 "directory",
                 directory,
-                "Bytes that are left on the disk",
+                "Free space on the disk",
                 DiskFigures::freeBytes);
         disk(
                 into,
                 "moldau.disk.min.free.bytes",
                 "directory",
                 directory,
-                "Bytes below which producers are refused, disk.min.free.bytes",
+                "Free space below which produce requests are rejected (disk.min.free.bytes)",
                 DiskFigures::minFreeBytes);
         disk(
                 into,
                 "moldau.disk.full",
                 "directory",
                 directory,
-                "0 with room for more, 1 where producers are refused, 2 where replicas are, too",
+                "0 if there is enough free space, 1 if produce requests are rejected, 2 if replication has stopped too",
                 disk -> disk.room().level());
     }
 

@@ -15,10 +15,10 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends a node's figures to an OpenTelemetry collector from time to time: all that `/metrics` has.
+/// Periodically exports all metrics of `/metrics` to an OpenTelemetry collector.
 ///
-/// While nobody takes them nothing is gathered either, and the log has one line about it. Nothing
-/// is sent later: what counts goes on counting.
+/// While the collector is unreachable, no metrics are collected and only the first failure is
+/// logged. Failed exports are not retried, because counters are cumulative.
 public final class MetricsPush implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(MetricsPush.class);
 
@@ -33,7 +33,7 @@ public final class MetricsPush implements AutoCloseable {
 
     private boolean fails;
 
-    /// The partial successes of the current export, added up.
+    /// The sum of the partial successes of the current export.
     private final ExportMetricsPartialSuccess.Builder partial =
             ExportMetricsPartialSuccess.newBuilder();
 
@@ -55,7 +55,7 @@ public final class MetricsPush implements AutoCloseable {
         var push = new MetricsPush(node, collector);
         var _ =
                 push.thread.scheduleWithFixedDelay(
-                        () -> Tasks.runSafely(push::push, LOGGER, "metrics were not gathered"),
+                        () -> Tasks.runSafely(push::push, LOGGER, "failed to collect metrics for the OTLP export"),
                         intervalMs,
                         intervalMs,
                         TimeUnit.MILLISECONDS);
@@ -78,7 +78,7 @@ public final class MetricsPush implements AutoCloseable {
             if (fails) {
                 LOGGER.atInfo()
                         .addKeyValue("endpoint", collector.address())
-                        .log("metrics are taken again");
+                        .log("OTLP export succeeded again");
             }
             fails = false;
         } catch (IOException | UncheckedIOException failure) {
@@ -91,7 +91,7 @@ public final class MetricsPush implements AutoCloseable {
                                         ? failure.getCause()
                                         : failure)
                         .log(
-                                "nobody takes the metrics that are sent; the next line comes when somebody does");
+                                "OTLP export failed; not logged again until an export succeeds");
             }
             fails = true;
         }
@@ -123,7 +123,7 @@ public final class MetricsPush implements AutoCloseable {
         return TimeUnit.MILLISECONDS.toNanos(wallMs);
     }
 
-    /// The node under the attributes that become `job` and `instance` in Prometheus.
+    /// Describes the node with the attributes that become `job` and `instance` in Prometheus.
     private Resource resource() {
         return Resource.newBuilder()
                 .addAttributes(attribute("service.name", "moldau"))
@@ -151,7 +151,8 @@ public final class MetricsPush implements AutoCloseable {
     public void close() {
         thread.shutdown();
         try {
-            // What it reads is closed next. It may hang on the collector, though.
+            // Wait for an in-flight export, because the components that it reads close next. The
+            // wait is bounded, because the export may be blocked on the collector.
             var _ = thread.awaitTermination(CLOSE_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

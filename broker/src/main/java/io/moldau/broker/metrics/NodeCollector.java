@@ -6,8 +6,8 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.Map;
 
-/// All that a scrape tells under Kafka's names, and of single partitions, topics, requests and
-/// groups. Used by one thread.
+/// Collects the metrics that are created for each scrape: those with Kafka's names, and those per
+/// partition, topic, request type and group. Not thread-safe.
 final class NodeCollector {
     private final NodeFigures node;
     private final LeftOut leftOut = new LeftOut();
@@ -33,27 +33,27 @@ final class NodeCollector {
         process.add(node, nowNanos, into);
         into.gauges(
                 "kafka_server_socket_server_metrics_connection_count",
-                "Clients that are connected",
+                "Open client connections",
                 Rows.of(
                         node.connections().entrySet(),
                         listener -> List.of("listener", listener.getKey())),
                 Map.Entry::getValue);
         into.gauge(
                 "moldau_connections_max",
-                "Clients that may be connected: max.connections, or what descriptors are there for",
+                "Maximum number of client connections: max.connections, or fewer if file descriptors limit them",
                 node.connectionsMax());
         into.gauges(
                 "moldau_certificate_days_left",
-                "Days for which others accept the certificate that is shown there",
+                "Days until the listener's certificate expires",
                 Rows.of(node.certificates(), term -> List.of("listener", term.port())),
                 CertificateTerm::daysLeft);
         into.gauge(
                 "moldau_cluster_port_unprotected",
-                "1 if the port between nodes accepts anyone although the settings call for authentication",
+                "1 if the port between nodes accepts unauthenticated connections although the settings require authentication",
                 node.isPeerPortUnprotected() ? 1 : 0);
         into.info(
                 "kafka_exporter_build",
-                "There is no exporter; boards look for nodes by it",
+                "Placeholder for dashboards that use this kafka_exporter metric to discover nodes",
                 new InfoDataPointSnapshot(Labels.EMPTY));
         leftOut.tell(into);
     }

@@ -13,7 +13,7 @@ import io.moldau.quorum.QuorumStatus;
 import java.util.List;
 import java.util.Map;
 
-/// What is read of a node for its metrics. Every method may be called from any thread.
+/// The node state from which metrics are computed. All methods are thread-safe.
 public interface NodeFigures {
     int nodeId();
 
@@ -21,71 +21,73 @@ public interface NodeFigures {
 
     QuorumStatus quorum();
 
-    /// How long the changes of the metadata that this node asks for take.
+    /// Returns the latency of the metadata commands that this node submits.
     CommitTimes.Reading commitTimes();
 
-    /// The data directories of this node, and the one of its metadata.
+    /// Returns the state of the log directories and the metadata directory.
     List<DiskFigures> disks();
 
-    /// Replicas of this node that cannot be used: their disk failed, or their log.
+    /// Returns the number of local replicas that are offline because their disk or log has failed.
     long offlineReplicas();
 
-    /// File descriptors that the process has in use; -1 when unknown.
+    /// Returns the number of open file descriptors, or -1 if unknown.
     long descriptorsUsed();
 
-    /// File descriptors that the process may have.
+    /// Returns the process's file descriptor limit.
     long descriptorsMax();
 
-    /// How often damage was found in a log since the start.
+    /// Returns the number of log corruptions detected since startup.
     long damagesFound();
 
-    /// Partition directories that were set aside and that no operator has removed yet.
+    /// Returns the number of stray partition directories that an operator has not removed yet.
     default int strayPartitions() {
         return 0;
     }
 
-    /// How often damaged records were taken away to be fetched again.
+    /// Returns how often corrupt records were truncated to be replicated again.
     long repairsBegun();
 
-    /// What it does for its logs beside serving them.
+    /// Returns the statistics of log recovery, compaction and scrubbing.
     LogFigures logs();
 
-    /// The partitions of this node. Waits until their threads have answered, some milliseconds.
+    /// Returns the statistics of the local partitions. Blocks for a few milliseconds, until their
+    /// shard threads have responded.
     List<PartitionFigures> partitions();
 
-    /// How far groups are behind the partitions that this node leads. Waits as [#partitions].
+    /// Returns the lag of groups on the partitions that this node leads. Blocks like [#partitions].
     List<GroupLag> lags();
 
-    /// Groups that this node coordinates and that lose offsets soon. Waits as [#partitions].
+    /// Returns the groups that this node coordinates and whose offsets expire soon. Blocks like
+    /// [#partitions].
     List<Expiry> expiring();
 
-    /// Members of the groups that this node coordinates.
+    /// Returns the member count of each group that this node coordinates.
     Map<String, Integer> groupMembers();
 
-    /// What clients write and read here.
+    /// Returns the produce and fetch counters.
     Traffic.Reading traffic();
 
-    /// What clients tell of themselves.
+    /// Returns the metrics that clients have pushed (KIP-714).
     ClientTelemetry.Reading pushed();
 
     RequestTimes requestTimes();
 
-    /// For how long the partitions' threads have had something to do since the start, on average.
+    /// Returns the average busy time of the shard threads since startup.
     double partitionThreadsBusyNanos();
 
-    /// How many clients are connected, by listener.
+    /// Returns the number of client connections by listener.
     Map<String, Integer> connections();
 
-    /// How many clients may be connected at once.
+    /// Returns the maximum number of client connections.
     int connectionsMax();
 
-    /// For how long the certificates of this node hold.
+    /// Returns the remaining validity of this node's certificates.
     List<CertificateTerm> certificates();
 
-    /// Whether the port between nodes accepts unauthenticated connections although the settings
-    /// call for authentication.
+    /// Returns true if the port between nodes accepts unauthenticated connections although the
+    /// settings require authentication.
     boolean isPeerPortUnprotected();
 
-    /// What has changed in the cluster since the node's start.
+    /// Returns the counts of ISR and leader changes since startup.
     ClusterChanges changes();
 }

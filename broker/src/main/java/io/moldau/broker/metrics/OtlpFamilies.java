@@ -30,8 +30,9 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Summary;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.SummaryDataPoint;
 import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 
-/// Makes OpenTelemetry's requests of the metrics, each small enough for a collector to take. Names
-/// are those of `/metrics`; a collector that hands them on to Prometheus adds `_total` itself.
+/// Converts metrics to OTLP export requests that are small enough for a collector to accept. The
+/// names are those of `/metrics`; a collector that forwards them to Prometheus adds `_total`
+/// itself.
 final class OtlpFamilies extends Families {
     private static final int POINTS_MAX = 5_000;
     private static final AggregationTemporality SINCE_START =
@@ -44,7 +45,8 @@ final class OtlpFamilies extends Families {
     private final List<Metric> batch = new ArrayList<>();
     private int points;
 
-    /// @param startNanos since when things are counted, as [#nowNanos] since 1970
+    /// @param startNanos the start time of the counters; like [#nowNanos], in nanoseconds since the
+    ///     epoch
     OtlpFamilies(
             Resource node,
             long startNanos,
@@ -141,7 +143,7 @@ final class OtlpFamilies extends Families {
                                 .setSummary(Summary.newBuilder().addAllDataPoints(values)),
                         values.size());
             }
-            default -> throw new IllegalArgumentException("no counterpart for " + family);
+            default -> throw new IllegalArgumentException("no OTLP equivalent for " + family);
         }
     }
 
@@ -221,7 +223,7 @@ final class OtlpFamilies extends Families {
         }
     }
 
-    /// Hands over what has gathered.
+    /// Sends the buffered metrics.
     void flush() {
         if (batch.isEmpty()) {
             return;

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// The options of the OTLP exporter, by the rules of the OpenTelemetry specification: an option for
 /// metrics replaces the one for all signals, and an unsupported value is logged and ignored.
 ///
-/// @param pemFiles by the Kafka setting that takes the content of the file
+/// @param pemFiles the PEM files, keyed by the Kafka setting that receives the file's content
 record OtlpSettings(
         Map<String, String> headers, int timeoutMs, boolean gzip, Map<String, Path> pemFiles) {
     private static final Logger LOGGER = LoggerFactory.getLogger(OtlpSettings.class);

@@ -4,10 +4,10 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// The page that a scrape gets, while it is written: hundreds of thousands of lines in some
-/// milliseconds. Used by one thread.
+/// The buffer for a scrape response, designed to write hundreds of thousands of lines in a few
+/// milliseconds. Not thread-safe.
 final class PageBuffer extends OutputStream {
-    /// Up to here a double is as exact as a long.
+    /// A double represents every integer up to this value exactly.
     private static final double WHOLE_MAX = 1L << 53;
 
     private byte[] bytes;
@@ -46,7 +46,7 @@ final class PageBuffer extends OutputStream {
         add(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// As Java writes a double, but for large whole ones, which get all their digits.
+    /// Formats like `Double.toString`, except that large integers are written without an exponent.
     void add(double value) {
         if (value == Math.rint(value) && Math.abs(value) <= WHOLE_MAX) {
             addWhole((long) value);

@@ -5,13 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// Writes rows to Prometheus's page at once; the library writes the rest behind them.
+/// Writes rows directly to the scrape response. Snapshots are collected, and the Prometheus library
+/// appends them afterwards.
 final class PageFamilies extends Families {
     private final PageBuffer page;
     private final boolean openMetrics;
     private final List<MetricSnapshot> others = new ArrayList<>();
 
-    /// @param openMetrics whether the page is one, where counters are announced otherwise
+    /// @param openMetrics whether the format is OpenMetrics, whose counter headers omit `_total`
     PageFamilies(PageBuffer page, boolean openMetrics) {
         this.page = page;
         this.openMetrics = openMetrics;
@@ -38,7 +39,7 @@ final class PageFamilies extends Families {
         others.add(family);
     }
 
-    /// Those that are not on the page yet.
+    /// Returns the snapshots, which have not been written yet.
     List<MetricSnapshot> others() {
         return others;
     }

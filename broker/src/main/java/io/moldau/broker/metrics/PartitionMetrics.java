@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/// The partitions of this node, one by one and in all. What a leader tells of a partition, nobody
-/// else does.
+/// Metrics of the local partitions, individually and in total. Metrics of a partition as a whole
+/// are reported only by its leader.
 final class PartitionMetrics {
-    /// More than a node should have, and as much as its scrapes can bear.
+    /// More partitions than a node should have, and the most that a scrape can handle.
     static final int ROWS_MAX = 20_000;
 
     private final NodeFigures node;
@@ -40,28 +40,28 @@ final class PartitionMetrics {
 
     private void replicas() {
         into.gauges(
-                "moldau_partition_leader", "1 where this node leads", here, p -> flag(p.leads()));
+                "moldau_partition_leader", "1 if this node is the leader", here, p -> flag(p.leads()));
         into.gauges(
                 "moldau_partition_replicas", "Assigned replicas", here, PartitionFigures::replicas);
         into.gauges(
                 "moldau_partition_in_sync_replicas",
-                "Replicas in sync",
+                "In-sync replicas",
                 here,
                 PartitionFigures::inSync);
-        open("moldau_partition_log_start_offset", "First offset", PartitionFigures::logStartOffset);
+        open("moldau_partition_log_start_offset", "Log start offset", PartitionFigures::logStartOffset);
         open(
                 "moldau_partition_high_watermark",
-                "Offset below which records are committed",
+                "High watermark: the offset below which records are committed",
                 PartitionFigures::highWatermark);
         open(
                 "moldau_partition_log_end_offset",
-                "Offset of the next record",
+                "Log end offset: the offset of the next record",
                 PartitionFigures::logEndOffset);
         open(
                 "moldau_partition_size_bytes",
-                "Bytes of the log's segments",
+                "Size of the log's segments in bytes",
                 PartitionFigures::sizeBytes);
-        open("kafka_log_log_size", "Bytes of the log's segments", PartitionFigures::sizeBytes);
+        open("kafka_log_log_size", "Size of the log's segments in bytes", PartitionFigures::sizeBytes);
     }
 
     private void leaders() {
@@ -72,12 +72,12 @@ final class PartitionMetrics {
                 PartitionFigures::replicas);
         into.gauges(
                 "kafka_cluster_partition_underminisr",
-                "1 where fewer replicas are in sync than min.insync.replicas: acks=all is refused",
+                "1 if the ISR is smaller than min.insync.replicas, so that acks=all is rejected",
                 led,
                 p -> flag(p.isUnderMinIsr()));
         into.gauges(
                 "kafka_cluster_partition_atminisr",
-                "1 where no more replicas are in sync than min.insync.replicas",
+                "1 if the ISR size equals min.insync.replicas",
                 led,
                 p -> flag(p.isAtMinIsr()));
         into.gauges(
@@ -87,19 +87,19 @@ final class PartitionMetrics {
                 PartitionFigures::replicas);
         into.gauges(
                 "kafka_topic_partition_in_sync_replica",
-                "Replicas in sync",
+                "In-sync replicas",
                 led,
                 PartitionFigures::inSync);
         into.gauges(
                 "kafka_topic_partition_under_replicated_partition",
-                "1 where a replica is out of sync",
+                "1 if the partition is under-replicated",
                 led,
                 p -> flag(p.isUnderReplicated()));
         into.gauges(
                 "kafka_topic_partition_leader", "Node id of the leader", led, _ -> node.nodeId());
         into.gauges(
                 "kafka_topic_partition_leader_is_preferred",
-                "1 where the first replica leads",
+                "1 if the preferred replica is the leader",
                 led,
                 p -> flag(p.isLeaderPreferred()));
     }
@@ -107,17 +107,17 @@ final class PartitionMetrics {
     private void offsets() {
         into.gauges(
                 "kafka_topic_partition_current_offset",
-                "Offset of the next record that consumers will get; of logs in use",
+                "High watermark; reported for open logs only",
                 led,
                 p -> known(p, PartitionFigures::highWatermark));
         into.gauges(
                 "kafka_topic_partition_oldest_offset",
-                "First offset; of logs in use",
+                "Log start offset; reported for open logs only",
                 led,
                 p -> known(p, PartitionFigures::logStartOffset));
     }
 
-    /// Leaves out the partitions whose log is not open: an idle one is not opened to be counted.
+    /// Omits partitions whose log is not open: an idle log is not opened for a scrape.
     private void open(String name, String help, ToLongFunction<PartitionFigures> value) {
         into.gauges(name, help, here, p -> known(p, value));
     }
@@ -131,22 +131,22 @@ final class PartitionMetrics {
         return holds ? 1 : 0;
     }
 
-    /// `kafka.server:type=ReplicaManager`.
+    /// The totals of `kafka.server:type=ReplicaManager`.
     private record Sums(List<PartitionFigures> partitions, Families into) {
         void add() {
-            sum("partitioncount", "Replicas of this node", _ -> true);
+            sum("partitioncount", "Replicas on this node", _ -> true);
             sum("leadercount", "Partitions that this node leads", PartitionFigures::leads);
             sum(
                     "underreplicatedpartitions",
-                    "Partitions led here with a replica out of sync",
+                    "Under-replicated partitions that this node leads",
                     p -> p.leads() && p.isUnderReplicated());
             sum(
                     "underminisrpartitioncount",
-                    "Partitions led here with fewer replicas in sync than min.insync.replicas",
+                    "Partitions that this node leads whose ISR is smaller than min.insync.replicas",
                     p -> p.leads() && p.isUnderMinIsr());
             sum(
                     "atminisrpartitioncount",
-                    "Partitions led here with just min.insync.replicas in sync",
+                    "Partitions that this node leads whose ISR size equals min.insync.replicas",
                     p -> p.leads() && p.isAtMinIsr());
         }
 

@@ -20,29 +20,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// The process under the names that JMX exporters give it, and how idle its threads are. Used by
-/// one thread.
+/// Process metrics under the names that JMX exporters use, and the idle ratios of the thread pools.
+/// Not thread-safe.
 final class ProcessMetrics {
     private static final Path IO = Path.of("/proc/self/io");
     private static final double MS_PER_SECOND = 1_000;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
-    /// By who it is that is busy.
+    /// The busy time of each thread pool.
     private final Map<String, Growth> busy = new HashMap<>();
 
     void add(NodeFigures node, long nowNanos, Families into) {
         jvm(into);
         into.gauge(
                 "kafka_network_socketserver_networkprocessoravgidle_percent",
-                "Share of the time, 0 to 1, in which the network threads use no CPU",
+                "Fraction of time (0 to 1) in which the network threads use no CPU",
                 idle("network", networkCpuNanos(), nowNanos));
         into.gauge(
                 "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
-                "Share of the time, 0 to 1, in which the partitions' threads have nothing to do",
+                "Fraction of time (0 to 1) in which the partition threads are idle",
                 idle("partitions", node.partitionThreadsBusyNanos(), nowNanos));
-        disk("read_bytes", "Bytes that the process has read from disks", into);
-        disk("write_bytes", "Bytes that the process has written to disks", into);
+        disk("read_bytes", "Bytes that the process has read from disk", into);
+        disk("write_bytes", "Bytes that the process has written to disk", into);
     }
 
     private void jvm(Families into) {
@@ -67,7 +67,7 @@ final class ProcessMetrics {
         into.add(
                 new SummarySnapshot(
                         new MetricMetadata(
-                                "jvm_gc_collection_seconds", "Time spent in garbage collections"),
+                                "jvm_gc_collection_seconds", "Time spent in garbage collection"),
                         ManagementFactory.getGarbageCollectorMXBeans().stream()
                                 .map(ProcessMetrics::collections)
                                 .toList()));
@@ -90,7 +90,7 @@ final class ProcessMetrics {
         return Math.clamp(1 - perSecond / TimeUnit.SECONDS.toNanos(1), 0, 1);
     }
 
-    /// Of each, on average. Netty does not tell how long they wait.
+    /// Returns the average CPU time of the network threads. Netty does not report their idle time.
     private double networkCpuNanos() {
         return Arrays.stream(threads.getThreadInfo(threads.getAllThreadIds()))
                 .filter(thread -> thread != null && thread.getThreadName().startsWith("net-"))
@@ -99,7 +99,7 @@ final class ProcessMetrics {
                 .orElse(0);
     }
 
-    /// Only Linux tells.
+    /// Available only on Linux.
     private static void disk(String field, String help, Families into) {
         try (var lines = Files.lines(IO)) {
             lines.filter(line -> line.startsWith(field + ":"))
@@ -108,7 +108,7 @@ final class ProcessMetrics {
                             into.gauge(
                                     "kafka_server_kafkaserver_linux_disk_" + field, help, bytes));
         } catch (IOException _) {
-            // Then there is nothing to say.
+            // The metric is omitted.
         }
     }
 }

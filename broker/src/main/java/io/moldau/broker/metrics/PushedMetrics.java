@@ -7,18 +7,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What clients tell of themselves, each with its id.
+/// Exports the metrics that clients push (KIP-714), labelled with the client's id.
 final class PushedMetrics {
-    private static final String HELP = "Told by clients";
+    private static final String HELP = "Pushed by clients";
 
     private PushedMetrics() {}
 
     static void add(ClientTelemetry.Reading pushed, Families into, LeftOut leftOut) {
-        leftOut.tell("clientMetrics", pushed.figures().size(), pushed.leftOut());
+        leftOut.recordDropped("clientMetrics", pushed.figures().size(), pushed.leftOut());
         var families = new TreeMap<String, List<Map.Entry<Series, Double>>>();
         for (var figure : pushed.figures().entrySet()) {
             var family = families.computeIfAbsent(figure.getKey().name(), _ -> new ArrayList<>());
-            // Clients that differ over what a name means would spoil the page for all others.
+            // A family has one type. Clients that disagree on it would make the whole scrape
+            // invalid.
             if (family.isEmpty() || family.getFirst().getKey().grows() == figure.getKey().grows()) {
                 family.add(figure);
             }

@@ -5,8 +5,8 @@ import io.moldau.quorum.QuorumStatus;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The metadata quorum under the names of Kafka's: `kafka.server:type=raft-metrics`. Used by one
-/// thread.
+/// Metrics of the metadata quorum, under the names of Kafka's `kafka.server:type=raft-metrics`. Not
+/// thread-safe.
 final class QuorumMetrics {
     private static final String RAFT = "kafka_server_raftmetrics_";
     private static final long WINDOW_S = 30;
@@ -24,31 +24,31 @@ final class QuorumMetrics {
         boolean leads = quorum.leaderId() == node.nodeId();
         into.gauges(
                 RAFT + "current_state",
-                "1 for what this node is in the metadata quorum",
+                "1 for this node's current state in the metadata quorum",
                 Rows.of(
                         List.of(stateOf(node.nodeId(), quorum)),
                         state -> List.of("current_state", state)),
                 _ -> 1);
         into.gauge(
                 RAFT + "current_leader",
-                "Node id of the quorum's leader, -1 while there is none",
+                "Node id of the quorum leader; -1 if there is none",
                 quorum.leaderId());
-        into.gauge(RAFT + "current_epoch", "Raft's term", quorum.leaderEpoch());
+        into.gauge(RAFT + "current_epoch", "Current Raft term", quorum.leaderEpoch());
         into.gauge(
-                RAFT + "high_watermark", "Last committed entry of the log", quorum.highWatermark());
-        into.gauge(RAFT + "log_end_offset", "Next entry of the log", endOf(node.nodeId(), quorum));
+                RAFT + "high_watermark", "Index of the last committed entry of the metadata log", quorum.highWatermark());
+        into.gauge(RAFT + "log_end_offset", "Index of the next entry of the metadata log", endOf(node.nodeId(), quorum));
         double perSecond = committed.perSecond((double) quorum.highWatermark(), nowNanos);
         into.gauge(
                 RAFT + "append_records_rate",
-                "Entries a second that this node appended as the leader",
+                "Entries per second that this node appended as the leader",
                 leads ? perSecond : 0);
         into.gauge(
                 RAFT + "fetch_records_rate",
-                "Entries a second that this node got of the leader",
+                "Entries per second that this node received from the leader",
                 leads ? 0 : perSecond);
         into.gauge(
                 RAFT + "commit_latency_avg",
-                "Milliseconds until an entry of this node was committed and applied",
+                "Average time in milliseconds to commit and apply an entry that this node submitted",
                 node.commitTimes().since(commits.than(node.commitTimes(), nowNanos).value()));
     }
 

@@ -21,41 +21,42 @@ import java.util.function.Function;
 import java.util.stream.DoubleStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// How long requests take. `kafka.network:type=RequestMetrics` has quantiles of the last minute or
-/// two, which cannot be joined across nodes; `moldau_request_seconds` is a histogram, which can.
+/// Request latency metrics. `kafka.network:type=RequestMetrics` has quantiles over the last one to
+/// two minutes, which cannot be aggregated across nodes; `moldau_request_seconds` is a histogram,
+/// which can.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class RequestMetrics {
     private static final long WINDOW_S = 60;
     private static final double MS_PER_SECOND = 1_000;
     private static final double[] SHARES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};
 
-    /// By the name of the metric.
+    /// The sample windows, by metric name and API key.
     private final Map<String, Map<ApiKeys, Earlier<DurationFigures>>> earlier = new HashMap<>();
 
     void add(Map<ApiKeys, Figures> times, long nowNanos, Families into) {
         summary(
                 "requestqueuetimems",
-                "Milliseconds that requests waited for earlier ones of their connection",
+                "Milliseconds that requests waited for earlier requests on their connection",
                 of(times, Figures::queued),
                 nowNanos,
                 into);
         summary(
                 "localtimems",
-                "Milliseconds until the answer was known, with all that it waited for: the disk, other nodes, new records",
+                "Milliseconds until the response was ready, including waits for the disk, other nodes and new records",
                 of(times, Figures::handled),
                 nowNanos,
                 into);
         summary(
                 "responsequeuetimems",
-                "Milliseconds that answers waited for earlier ones, and for the socket",
+                "Milliseconds that responses waited for earlier responses and for the socket",
                 of(times, Figures::answered),
                 nowNanos,
                 into);
         var total = of(times, Figures::total);
         summary(
                 "totaltimems",
-                "Milliseconds from a request's last byte to its answer's first",
+                "Milliseconds from the last byte of a request to the first byte of its response",
                 total,
                 nowNanos,
                 into);
@@ -84,7 +85,7 @@ final class RequestMetrics {
                             .than(now, nowNanos);
             var quantiles = quantiles(now.since(then.value()));
             points.add(point(api.name, now, quantiles));
-            if (api == ApiKeys.FETCH) { // In Kafka there are those of followers, too.
+            if (api == ApiKeys.FETCH) { // Kafka also has FetchFollower.
                 points.add(point("FetchConsumer", now, quantiles));
             }
         });
@@ -130,7 +131,7 @@ final class RequestMetrics {
         return new HistogramSnapshot(
                 new MetricMetadata(
                         "moldau_request_seconds",
-                        "From a request's last byte to its answer's first"),
+                        "Seconds from the last byte of a request to the first byte of its response"),
                 points);
     }
 

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What several metrics tell something of, with its labels: written once for all of them. Used by
-/// one thread.
+/// The items that several metrics report on, such as partitions. Each item's labels are encoded
+/// once for all metrics. Not thread-safe.
 final class Rows<T> {
     private static final class Row<T> {
         final T item;
@@ -36,7 +36,7 @@ final class Rows<T> {
         this.rows = rows;
     }
 
-    /// @param labels names and values by turns
+    /// @param labels alternating names and values
     static <T> Rows<T> of(Collection<? extends T> items, Function<T, List<String>> labels) {
         var rows = new ArrayList<Row<T>>(items.size());
         items.forEach(item -> rows.add(new Row<>(item, labels)));
@@ -65,7 +65,7 @@ final class Rows<T> {
         return new Rows<>(rows.stream().filter(row -> condition.test(row.item)).toList());
     }
 
-    /// The first `max` of them.
+    /// Returns the first `max` rows.
     Rows<T> upTo(int max) {
         return rows.size() <= max ? this : new Rows<>(rows.subList(0, max));
     }
@@ -74,7 +74,7 @@ final class Rows<T> {
         return rows.size();
     }
 
-    /// A line for each row; NaN leaves a row out.
+    /// Writes one line per row. Rows whose value is NaN are omitted.
     void writeTo(PageBuffer page, String name, ToDoubleFunction<T> value) {
         var nameBytes = name.getBytes(StandardCharsets.UTF_8);
         for (var row : rows) {
@@ -88,13 +88,13 @@ final class Rows<T> {
         }
     }
 
-    /// Takes a value and its labels.
+    /// Receives a value and its labels.
     interface Taker {
-        /// @param labels names and values by turns
+        /// @param labels alternating names and values
         void take(List<String> labels, double value);
     }
 
-    /// Hands over a value for each row; NaN leaves a row out.
+    /// Passes each row's value to `taker`. Rows whose value is NaN are omitted.
     void forEach(ToDoubleFunction<T> value, Taker taker) {
         for (var row : rows) {
             double now = value.applyAsDouble(row.item);

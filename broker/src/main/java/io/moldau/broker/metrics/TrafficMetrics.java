@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// `kafka.server:type=BrokerTopicMetrics`: of each topic, and without a topic of all together.
+/// `kafka.server:type=BrokerTopicMetrics`: one series per topic, and one without a topic label for
+/// the total.
 final class TrafficMetrics {
     private static final int TOPICS_MAX = 10_000;
 
@@ -32,25 +33,23 @@ final class TrafficMetrics {
     }
 
     private void add() {
-        count("messagesin", "Records that producers wrote", TrafficFigures::recordsIn);
-        count("bytesin", "Bytes that producers wrote", TrafficFigures::bytesIn);
-        count("bytesout", "Bytes that consumers were sent", TrafficFigures::bytesOut);
+        count("messagesin", "Records received from producers", TrafficFigures::recordsIn);
+        count("bytesin", "Bytes received from producers", TrafficFigures::bytesIn);
+        count("bytesout", "Bytes sent to consumers", TrafficFigures::bytesOut);
         count(
                 "totalproducerequests",
-                "Produce requests, once for each partition",
+                "Produce requests, counted once per partition",
                 TrafficFigures::appends);
         count(
                 "failedproducerequests",
-                "Those that were refused, but for another leader",
-                TrafficFigures::failedAppends);
+                "Failed produce requests, excluding those sent to a node that is not the leader", TrafficFigures::failedAppends);
         count(
                 "totalfetchrequests",
-                "Fetch requests, once for each partition",
+                "Fetch requests, counted once per partition",
                 TrafficFigures::reads);
         count(
                 "failedfetchrequests",
-                "Those that were refused, but for another leader",
-                TrafficFigures::failedReads);
+                "Failed fetch requests, excluding those sent to a node that is not the leader", TrafficFigures::failedReads);
     }
 
     private void count(String name, String help, ToLongFunction<TrafficFigures> value) {

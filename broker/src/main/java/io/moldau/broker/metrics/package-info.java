@@ -1,13 +1,12 @@
-/// A node's figures for Prometheus, under the names that people's boards and alerts ask for.
+/// Exports a node's metrics to Prometheus, under the names that existing dashboards and alerts use.
 ///
-/// What lives here: the names, and how they come out of what the node knows. Three habits are kept:
-/// Kafka's figures as the JMX exporter names them (`kafka_server_…`), those of `kafka_exporter`
-/// (`kafka_topic_…`, `kafka_consumergroup_…`), and `moldau_…` for the rest. What of the cluster
-/// many nodes know, one of them tells, so that sums are right: a partition's leader, a group's
-/// coordinator, the controller.
+/// There are three naming schemes: Kafka's metrics as the JMX exporter names them
+/// (`kafka_server_…`), those of `kafka_exporter` (`kafka_topic_…`, `kafka_consumergroup_…`), and
+/// `moldau_…` for the rest. Cluster state that several nodes know is reported by only one of them,
+/// so that sums are correct: the partition's leader, the group's coordinator or the controller.
 ///
-/// What it may touch: read sides only ([NodeFigures]), and an OpenTelemetry [Collector] where one
-/// is configured. Who calls it: `broker.console`, when somebody asks for `/metrics`.
+/// The package only reads node state, through [NodeFigures], and pushes to an OpenTelemetry
+/// [Collector] if one is configured. `broker.admin` calls it to serve `/metrics`.
 @NullMarked
 package io.moldau.broker.metrics;
 

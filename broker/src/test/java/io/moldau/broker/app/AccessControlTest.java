@@ -38,8 +38,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kafka's own clients on a node with an authorizer: one with the certificate of a super user, the
-/// others without a name.
+/// Kafka's Java clients against a node with an authorizer. One client has the certificate of a
+/// super user; the others are anonymous.
 class AccessControlTest {
     @TempDir static Path folder;
     private static TestAuthority authority;

@@ -237,7 +237,7 @@ class AccessPluginsTest {
                     .hasCauseInstanceOf(ClusterAuthorizationException.class);
             assertThatThrownBy(transactional::initTransactions)
                     .isInstanceOf(TransactionalIdAuthorizationException.class);
-            // By authorizeByResourceType, although bob may write to the topic.
+            // Denied by authorizeByResourceType, although bob may write to the topic.
             assertThatThrownBy(() -> idempotent.send(new ProducerRecord<>("bob-own", "x")).get())
                     .hasRootCauseInstanceOf(ClusterAuthorizationException.class);
         }

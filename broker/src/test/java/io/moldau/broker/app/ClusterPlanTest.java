@@ -85,7 +85,7 @@ class ClusterPlanTest {
         var plan = fresh(COMBINED + " controller.quorum.voters=1@localhost:9093");
 
         assertThat(plan.config().cluster().listenNamed()).isFalse();
-        assertThat(plan.describe()).anyMatch(line -> line.startsWith("Founds a cluster of one"));
+        assertThat(plan.describe()).anyMatch(line -> line.startsWith("Bootstraps a single-node cluster"));
     }
 
     @ParameterizedTest
@@ -167,8 +167,7 @@ class ClusterPlanTest {
         assertThat(fresh(BROKER + " controller.quorum.voters=1@h1:9093").describe())
                 .containsExactly(
                         "Role: broker only.",
-                        "Waits for the cluster at h1:9093 (controller.quorum.voters) and joins it;"
-                                + " never founds one.");
+                        "Waits for the cluster at h1:9093 (controller.quorum.voters) and joins it; never bootstraps one.");
     }
 
     @Test

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Consumer groups together with transactions, ACLs and settings, through real clients.
+/// Tests consumer groups in combination with transactions, ACLs and settings, using real clients.
 class ConsumerGroupClientsTest {
     @TempDir static Path directory;
 

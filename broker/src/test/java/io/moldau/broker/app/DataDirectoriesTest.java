@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real node on directories that are not, or no longer, what it left.
+/// Starts a real node on directories that are foreign, replaced or outdated.
 class DataDirectoriesTest {
     @TempDir Path root;
     private Path a;

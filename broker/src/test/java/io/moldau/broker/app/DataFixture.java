@@ -30,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Nodes on given directories, and the files in those directories.
+/// Starts nodes on given directories, and reads and modifies the files in those directories.
 final class DataFixture {
     static final String KAFKA_CLUSTER = "gX0h1ClH4S2ecmaXFAHPdg";
 
@@ -137,7 +137,7 @@ final class DataFixture {
         }
     }
 
-    /// A stopped KRaft node's directory with one partition.
+    /// Writes the directory of a stopped KRaft node with one partition.
     static void writeKafkaDirectory(Path directory) throws IOException {
         write(directory.resolve("meta.properties"), KRAFT_META_PROPERTIES);
         write(directory.resolve("bootstrap.checkpoint"), "bootstrap");
@@ -153,7 +153,7 @@ final class DataFixture {
         Files.writeString(file, text);
     }
 
-    /// Every path below `root`, with its content.
+    /// Returns every path below `root`, with its content.
     static Map<String, String> contents(Path root) throws IOException {
         var contents = new TreeMap<String, String>();
         for (var path : walk(root)) {
@@ -166,7 +166,7 @@ final class DataFixture {
         return contents;
     }
 
-    /// The bytes of all segments below `root` that are not about to be deleted.
+    /// Returns the bytes of all segments below `root` that are not about to be deleted.
     static String records(Path root) throws IOException {
         var bytes = new StringBuilder();
         for (var path : walk(root)) {
@@ -178,7 +178,7 @@ final class DataFixture {
         return bytes.toString();
     }
 
-    /// The former names of the stray directories.
+    /// Returns the former names of the stray directories.
     static List<String> strays(Path... logDirs) {
         return Arrays.stream(logDirs)
                 .flatMap(directory -> StrayLog.in(Disk.system(), directory).stream())

@@ -16,7 +16,7 @@ class DescriptorsTest {
         assertThat(Descriptors.forConnections(1_000_000)).isEqualTo(995_392);
     }
 
-    /// Clients alone can never take the last ones.
+    /// Client connections alone can never exhaust the descriptors.
     @Property
     void neverGivesOutMoreThanThereAre(@ForAll @LongRange(min = 128) long limit) {
         assertThat((long) Descriptors.forFiles(limit) + Descriptors.forConnections(limit))

@@ -54,7 +54,7 @@ class DirectoryMixPropertyTest {
     private static int rejected;
     private static int setAside;
 
-    /// What has happened to a disk besides.
+    /// An additional modification of a disk.
     enum Change {
         NONE,
         /// The operator has deleted `meta.properties` to override a rejection.
@@ -152,7 +152,7 @@ class DirectoryMixPropertyTest {
         assertThat(values(machine)).containsExactlyInAnyOrderElementsOf(values);
     }
 
-    /// Logs are opened at their first use.
+    /// Reads every partition, because logs are opened on first use.
     private static void readEverything(Path[] logDirs) throws Exception {
         try (var node = start(logDirs);
                 var admin = admin(node)) {
@@ -182,7 +182,7 @@ class DirectoryMixPropertyTest {
         }
     }
 
-    /// Each copy of each record, except those of the deleted topic.
+    /// Returns each copy of each record, except those of the deleted topic.
     private static List<String> values(Path machine) throws IOException {
         return VALUE.matcher(records(machine)).results().map(MatchResult::group).toList();
     }

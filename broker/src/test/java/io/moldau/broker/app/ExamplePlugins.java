@@ -23,7 +23,7 @@ record ExamplePlugins(Path classes) {
     static final String TOPIC_POLICY = "example.ExampleTopicPolicy";
     static final String CONFIG_POLICY = "example.ExampleConfigPolicy";
 
-    /// @param others further sources by file name
+    /// @param others additional sources by file name
     static ExamplePlugins compile(Path directory, Map<String, String> others) throws Exception {
         var classes = Files.createDirectories(directory.resolve("classes"));
         var clients =
@@ -56,7 +56,7 @@ record ExamplePlugins(Path classes) {
         return new ExamplePlugins(classes);
     }
 
-    /// A node with a SASL listener for the users root, alice and bob.
+    /// Returns the settings of a node with a SASL listener for the users root, alice and bob.
     BrokerConfig config(Path data, Map<String, String> overrides) {
         var settings = new HashMap<String, String>();
         settings.put("plugin.path", classes.toString());
@@ -91,7 +91,7 @@ record ExamplePlugins(Path classes) {
                                 .formatted(user)));
     }
 
-    /// What a plug-in has recorded.
+    /// Returns the events that a plug-in has recorded.
     BlockingQueue<String> events(String className) throws Exception {
         return field(className, "EVENTS");
     }

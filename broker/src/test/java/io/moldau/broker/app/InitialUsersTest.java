@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The SCRAM users that Bitnami's variables name.
+/// Tests the SCRAM users that Bitnami's environment variables define.
 class InitialUsersTest {
     @TempDir Path data;
 

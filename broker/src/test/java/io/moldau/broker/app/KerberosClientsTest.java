@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kafka's own client with tickets of MIT Kerberos.
+/// Kafka's Java client with tickets from MIT Kerberos.
 class KerberosClientsTest {
     private static final String REALM_FILE = "java.security.krb5.conf";
     private static final Locale LOCALE = Locale.getDefault();
@@ -40,7 +40,7 @@ class KerberosClientsTest {
     @BeforeAll
     static void start() throws Exception {
         TestRealm.missing().ifPresent(Assumptions::abort);
-        Locale.setDefault(Locale.ROOT); // Java writes the times in tickets in its country's digits.
+        Locale.setDefault(Locale.ROOT); // Java formats ticket times with the locale's digits.
         realm = new TestRealm(folder.resolve("realm"));
         System.setProperty(REALM_FILE, realm.configuration().toString());
         service = "kafka/" + InetAddress.getLoopbackAddress().getCanonicalHostName();
@@ -110,7 +110,7 @@ class KerberosClientsTest {
     void whoeverHasATicketIsWhoTheRulesSay() throws Exception {
         for (var name : new String[] {"ann", "job/night"}) {
             try (var admin = client(name)) {
-                // Only these two may ask.
+                // Only these two are super users.
                 assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).isEmpty();
             }
         }

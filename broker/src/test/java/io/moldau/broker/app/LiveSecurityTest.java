@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Certificates and users of listeners, changed as `kafka-configs` does while the node serves.
+/// Changes the certificates and users of listeners on a running node, as `kafka-configs` does.
 class LiveSecurityTest {
     private static final ConfigResource NODE = new ConfigResource(ConfigResource.Type.BROKER, "1");
     private static final String PLAIN =
@@ -118,7 +118,7 @@ class LiveSecurityTest {
 
         await().until(() -> isTrustedBy(second));
 
-        // Nobody needs the file any more that the node was first started with.
+        // The file in the static settings is no longer needed.
         node.close();
         Files.delete(firstFile);
         node = started();
@@ -143,7 +143,7 @@ class LiveSecurityTest {
 
         assertThatThrownBy(() -> set(NODE, STORE, missing))
                 .hasCauseInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining("Listener SSL cannot speak TLS")
+                .hasMessageContaining("Listener SSL cannot enable TLS")
                 .hasMessageContaining(missing);
         assertThatThrownBy(() -> set(new ConfigResource(NODE.type(), ""), STORE, missing))
                 .hasMessageContaining("set it node by node");

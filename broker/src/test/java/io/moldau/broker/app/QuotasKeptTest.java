@@ -39,9 +39,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kafka's own clients, whose rates are measured. A window of one second is saved for each, so that
-/// a second's worth comes at once and the rest at the rate. How much slower it may be depends on
-/// the machine; `RateLimitTest` has that with a clock of its own.
+/// Measures the rates of Kafka's Java clients under quotas. Each client may burst for one window of
+/// one second and is then throttled. Only the upper bound is asserted, because the lower bound
+/// depends on the machine; `RateLimitTest` covers it with a fake clock.
 class QuotasKeptTest {
     private static final double SAVED_S = 1;
     private static final double FASTER_MAX = 1.1;
@@ -104,7 +104,8 @@ class QuotasKeptTest {
         quota("client-id", "reader", "consumer_byte_rate", BYTES_PER_S);
         var properties = client("writer");
         properties.put("batch.size", 0);
-        // What is on its way already is answered before the connection has to wait.
+        // Requests that are already in flight get their responses before the connection is
+        // throttled.
         properties.put("max.in.flight.requests.per.connection", 1);
         long begun;
         try (var producer =
@@ -120,7 +121,7 @@ class QuotasKeptTest {
         }
 
         properties = client("reader");
-        properties.put("max.partition.fetch.bytes", 1); // One batch is returned all the same.
+        properties.put("max.partition.fetch.bytes", 1); // One batch is still returned.
         try (var consumer =
                 new KafkaConsumer<>(
                         properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -191,7 +192,7 @@ class QuotasKeptTest {
                 .hasSizeBetween(2, 15);
     }
 
-    /// They share the only network thread and the partition.
+    /// Both producers use the only network thread and the same partition.
     @Test
     void whoHasToPauseHoldsUpNobodyElse() throws Exception {
         quota("client-id", "greedy", "producer_byte_rate", 1000);
@@ -253,7 +254,7 @@ class QuotasKeptTest {
         return served / ((System.nanoTime() - begun) / 1e9 + SAVED_S);
     }
 
-    /// With a request of ApiVersions v0.
+    /// Connects and sends an ApiVersions v0 request.
     private static Socket connect(int listener, String from) throws IOException {
         var socket =
                 new Socket(
@@ -266,7 +267,7 @@ class QuotasKeptTest {
         return socket;
     }
 
-    /// Who is refused waits for a moment, and is hung up on.
+    /// Returns false for a rejected connection, which the node closes after a short delay.
     private static boolean isServed(Socket socket) {
         try {
             return socket.getInputStream().read() >= 0;

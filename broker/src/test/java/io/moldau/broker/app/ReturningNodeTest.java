@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three real nodes, of which one comes back after the cluster has changed.
+/// Three real nodes, one of which restarts after the cluster has changed.
 class ReturningNodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

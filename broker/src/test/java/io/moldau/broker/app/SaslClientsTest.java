@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Kafka's own client on a node's listeners that ask who it is.
+/// Kafka's Java client against a node's SASL listeners.
 class SaslClientsTest {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule";
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule";
@@ -46,7 +46,8 @@ class SaslClientsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        // Kafka's client signs numbers in the digits of its country, which no broker understands.
+        // Kafka's client formats numbers in SCRAM messages with the locale's digits, which no
+        // broker accepts.
         Locale.setDefault(Locale.ROOT);
         authority = new TestAuthority(folder.resolve("certificates"));
         tokens = new TestTokens(folder.resolve("tokens"));
@@ -146,7 +147,7 @@ class SaslClientsTest {
                         shop(listener, mechanism),
                         new StringSerializer(),
                         new StringSerializer())) {
-            // More than somebody may send who has not logged in.
+            // Larger than the request size limit before authentication.
             var value = "x".repeat(600_000);
             assertThat(producer.send(new ProducerRecord<>("orders", value)).get().hasOffset())
                     .isTrue();

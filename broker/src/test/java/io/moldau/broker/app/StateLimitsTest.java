@@ -139,7 +139,7 @@ class StateLimitsTest {
         }
     }
 
-    /// Creates the `i`th instance of what the limit counts.
+    /// Creates the `i`th instance of the resource that the limit applies to.
     private void create(String limit, int i) throws Exception {
         var name = "n" + i;
         switch (limit) {

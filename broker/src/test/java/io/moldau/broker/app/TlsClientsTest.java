@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Kafka's own client on a node's listeners that speak TLS.
+/// Kafka's Java client against a node's TLS listeners.
 class TlsClientsTest {
     @TempDir static Path folder;
     private static TestAuthority authority;
@@ -183,7 +183,7 @@ class TlsClientsTest {
         Files.move(by, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// Whom the broker claims to be.
+    /// Returns the subject of the broker's certificate.
     private static String subject(int port) throws Exception {
         var context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {new TrustingAnybody()}, null);
@@ -211,7 +211,7 @@ class TlsClientsTest {
         // given
         var greeting = new byte[200];
         System.arraycopy(new byte[] {22, 3, 1, 0, -61, 1, 0, 0, -65, 3, 3}, 0, greeting, 0, 11);
-        greeting[43] = 89; // The length of the session's id, which has 32 bytes at the most.
+        greeting[43] = 89; // An invalid session id length: the maximum is 32.
         var log = new ByteArrayOutputStream();
         var stderr = System.err;
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
@@ -223,7 +223,7 @@ class TlsClientsTest {
                     socket.getOutputStream().write(greeting);
                 }
             }
-            assertThat(subject(port("JKS"))).contains("CN=node"); // After all of them.
+            assertThat(subject(port("JKS"))).contains("CN=node"); // Accepted after all of those.
         } finally {
             System.setErr(stderr);
         }
@@ -252,7 +252,7 @@ class TlsClientsTest {
 
                 // then
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageStartingWith("Listener SSL cannot speak TLS: ")
+                .hasMessageStartingWith("Listener SSL cannot enable TLS: ")
                 .hasMessageContaining("node.jks")
                 .message()
                 .doesNotContain("hunter2");

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kafka's own client with delegation tokens. Who may do what with them is compared with Kafka in
-/// `DelegationTokensIT`.
+/// Kafka's Java client with delegation tokens. `DelegationTokensIT` compares their authorization
+/// with Kafka's.
 class TokenClientsTest {
     private static final String MODULES = "org.apache.kafka.common.security.";
 
@@ -34,7 +34,8 @@ class TokenClientsTest {
 
     @BeforeAll
     static void start() {
-        // Kafka's client signs numbers in the digits of its country, which no broker understands.
+        // Kafka's client formats numbers in SCRAM messages with the locale's digits, which no
+        // broker accepts.
         Locale.setDefault(Locale.ROOT);
         node =
                 BrokerNode.start(
@@ -47,7 +48,7 @@ class TokenClientsTest {
                                                         MODULES
                                                                 + "plain.PlainLoginModule required"
                                                                 + " user_ann=\"secret\";",
-                                                "delegation.token.secret.key", "what keys are of",
+                                                "delegation.token.secret.key", "token secret key",
                                                 "delegation.token.expiry.check.interval.ms", "20",
                                                 "authorizer.class.name",
                                                         "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -97,7 +98,7 @@ class TokenClientsTest {
             var token = ann.createDelegationToken().delegationToken().get();
 
             try (var bearer = bearing(token)) {
-                // Only ann may ask for this.
+                // Only ann is authorized for this request.
                 assertThat(bearer.describeAcls(AclBindingFilter.ANY).values().get()).isEmpty();
             }
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The admin port of a node that is still starting.
+/// Tests the admin endpoint of a node that is still starting.
 class AdminHostTest {
     private final AllowedHosts hosts = new AllowedHosts(List.of("kafka_1"), List.of());
     private final AdminServer server =

@@ -70,7 +70,7 @@ class AdminServerTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<Socket> others = new ArrayList<>();
 
-    /// A node before its registration.
+    /// A node that has not registered yet.
     private static final class Node implements NodeView {
         private final Traffic traffic = new Traffic();
         private final RequestTimes requestTimes = new RequestTimes();
@@ -201,7 +201,7 @@ class AdminServerTest {
         public List<DiskFigures> disks() {
             return List.of(
                     new DiskFigures("/a", true, Room.LOW, 500, 1_000, "The disk is full."),
-                    new DiskFigures("/b", false, Room.ENOUGH, 0, 1_000, "The disk is gone."));
+                    new DiskFigures("/b", false, Room.ENOUGH, 0, 1_000, "The disk has failed."));
         }
 
         @Override
@@ -310,10 +310,10 @@ class AdminServerTest {
     void livesUntilItMustStop() throws Exception {
         assertThat(get("/livez").statusCode()).isEqualTo(200);
 
-        node.failure = "The disk is gone.";
+        node.failure = "The disk has failed.";
 
         assertThat(get("/livez").statusCode()).isEqualTo(503);
-        assertThat(get("/livez").body()).contains("The disk is gone.");
+        assertThat(get("/livez").body()).contains("The disk has failed.");
     }
 
     @Test
@@ -560,6 +560,6 @@ class AdminServerTest {
         assertThat(get("/denials").body().lines().skip(1))
                 .singleElement()
                 .asString()
-                .contains("\t3\tUser:eve\t10.0.0.9\ta b\tFetch\tREAD\tTOPIC\torders\tno rule");
+                .contains("\t3\tUser:eve\t10.0.0.9\ta b\tFetch\tREAD\tTOPIC\torders\tno ACL");
     }
 }

@@ -65,8 +65,8 @@ class SafeToStopTest {
         assertThat(verdict(1).isSafe()).isTrue();
         fence(3);
 
-        assertThat(verdict(1).quorum()).isEqualTo("1 of 3 voters would be left, and 2 are needed");
-        assertThat(verdict(3).quorum()).as("it is away already").isEmpty();
+        assertThat(verdict(1).quorum()).isEqualTo("1 of 3 voters would remain, but 2 are required");
+        assertThat(verdict(3).quorum()).as("node 3 is already fenced").isEmpty();
     }
 
     private SafeToStop verdict(int nodeId) {

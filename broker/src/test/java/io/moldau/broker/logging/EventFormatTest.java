@@ -87,7 +87,7 @@ class EventFormatTest {
                 .containsOnlyOnce("\n");
     }
 
-    /// Whoever names a client id or a topic must not be able to write a line of his own.
+    /// A client that chooses a client id or a topic name must not be able to forge a log line.
     @Property(tries = 200)
     void nobodyForgesALine(@ForAll String message, @ForAll String key, @ForAll String value) {
         var event = event("a.B", message, new KeyValuePair(key, value));

@@ -73,12 +73,12 @@ class LoggingTest {
         Logging.setLevel(NAME, Optional.of(Threshold.DEBUG));
 
         // when
-        LOGGER.debug("told");
-        LOGGER.trace("untold");
-        LoggerFactory.getLogger("moldau.test.Elsewhere").warn("untold");
+        LOGGER.debug("enabled");
+        LOGGER.trace("suppressed");
+        LoggerFactory.getLogger("moldau.test.Elsewhere").warn("suppressed");
 
         // then
-        assertThat(lines()).contains("told").doesNotContain("untold");
+        assertThat(lines()).contains("enabled").doesNotContain("suppressed");
     }
 
     @Test
@@ -88,10 +88,10 @@ class LoggingTest {
         Logging.setLevel(NAME, Optional.empty());
 
         // when
-        LOGGER.info("told");
+        LOGGER.info("enabled");
 
         // then
-        assertThat(lines()).contains("told");
+        assertThat(lines()).contains("enabled");
         assertThat(Logging.levels()).containsEntry(NAME, Threshold.INFO);
     }
 
@@ -117,13 +117,13 @@ class LoggingTest {
         Logging.setFormat(Logging.Format.JSON);
 
         // when
-        LOGGER.info("told");
+        LOGGER.info("enabled");
 
         // then
-        assertThat(lines()).startsWith("{\"time\":\"").endsWith("\"message\":\"told\"}\n");
+        assertThat(lines()).startsWith("{\"time\":\"").endsWith("\"message\":\"enabled\"}\n");
     }
 
-    /// In a process of its own, since the JDK's log is set up once.
+    /// Runs in a separate process, because `java.util.logging` is configured only once.
     @Test
     void bringsInTheLogOfTheJdk() throws Exception {
         // given
@@ -141,7 +141,7 @@ class LoggingTest {
 
         // then
         assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(output).containsPattern("Z WARN +x.y.Z  number 7\n").doesNotContain("untold");
+        assertThat(output).containsPattern("Z WARN +x.y.Z  number 7\n").doesNotContain("suppressed");
     }
 
     static final class Program {
@@ -149,7 +149,7 @@ class LoggingTest {
             Logging.install();
             var logger = java.util.logging.Logger.getLogger("x.y.Z");
             logger.log(Level.WARNING, "number {0}", 7);
-            logger.fine("untold");
+            logger.fine("suppressed");
         }
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OutputTest {
-    /// As on macOS, under whatever starts a node there.
+    /// Simulates a system without `/proc`, such as macOS, where a service manager starts the node.
     @Test
     void isNoTerminalWhereTheSystemCannotSayAndNobodyIsAtOne(@TempDir Path nothing) {
         assertThat(Output.isTerminal(nothing.resolve("fd/2"))).isFalse();

@@ -20,7 +20,7 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.Expor
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The standard environment variables of an OTLP exporter.
+/// Tests the standard environment variables of an OTLP exporter.
 class CollectorTest {
     private static final String PREFIX = "OTEL_EXPORTER_OTLP_";
 

@@ -16,7 +16,7 @@ class PageBufferTest {
 
     @Property
     void everyNumberCanBeReadAgain(@ForAll double value, @ForAll long whole) {
-        assertThat(Double.parseDouble(written(value)) == value).isTrue(); // 0 and -0 are one.
+        assertThat(Double.parseDouble(written(value)) == value).isTrue(); // 0 equals -0.
         assertThat(Double.parseDouble(written((double) whole))).isEqualTo((double) whole);
     }
 
