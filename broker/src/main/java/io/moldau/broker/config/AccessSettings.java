@@ -8,12 +8,13 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Authorization, policies and limits on requests.
+/// Defines the settings for authorization, policy plug-ins and the size of DescribeTopicPartitions
+/// responses.
 final class AccessSettings {
     static final List<Setting> ALL =
             List.of(
                     ofType(
-                            Authorizers.SETTING,
+                            "authorizer.class.name",
                             ConfigDef.Type.STRING,
                             "",
                             "The authorizer of all requests. The names of Kafka's own authorizers"

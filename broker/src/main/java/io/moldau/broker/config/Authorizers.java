@@ -20,7 +20,8 @@ public final class Authorizers {
         return !className.isBlank() && !BUILT_IN.contains(className.strip());
     }
 
-    /// The class of the authorizer plug-in; empty without an authorizer or with the built-in one.
+    /// Returns the class of the authorizer plug-in; empty if there is no authorizer or it is the
+    /// built-in one.
     public static Optional<String> plugin(BrokerConfig config) {
         return config.find(SETTING).filter(Authorizers::isPlugin);
     }

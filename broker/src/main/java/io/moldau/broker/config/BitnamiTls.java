@@ -50,7 +50,7 @@ final class BitnamiTls {
                 .ifPresent(file -> trustStore(type, file));
         variables.get(PASSWORD).ifPresent(password -> passwords(type, password));
 
-        // Unlike Kafka, the image requires a client certificate unless it is told otherwise.
+        // Unlike Kafka, the image requires a client certificate by default.
         Optional<String> clientAuth = variables.get(CLIENT_AUTH);
         given.putIfAbsent(
                 "ssl.client.auth",
@@ -96,8 +96,9 @@ final class BitnamiTls {
         return given.find(location).or(() -> given.find(inline)).isPresent();
     }
 
-    /// The first file of this name in the directories where the image looks for certificates. A
-    /// file that may exist but cannot be accessed counts, so that loading it fails.
+    /// Returns the first file of this name in the directories where the image looks for
+    /// certificates. A file that may exist but cannot be accessed is returned too, so that loading
+    /// it fails.
     private Optional<Path> inCerts(String name) {
         String mounted = variables.get("KAFKA_MOUNTED_CONF_DIR").orElse("/bitnami/kafka/config");
         String own = variables.get("KAFKA_CERTS_DIR").orElse("/opt/bitnami/kafka/config/certs");

@@ -11,11 +11,11 @@ import java.util.Optional;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
-/// One node's settings at one moment: immutable, and asked by name.
+/// An immutable snapshot of one node's settings, with look-up by name.
 ///
-/// Four layers lie over each other: what was changed while running for this node, what was changed
-/// for every node, what the node was started with, and the defaults. [#with] gives the snapshot
-/// after a change.
+/// In order of precedence, a value comes from the dynamic config of this node, the dynamic
+/// cluster-wide default, the static config or the built-in default. [#with] returns the snapshot
+/// after a dynamic change.
 public final class BrokerConfig {
     private final Layers layers;
     private final StartSettings start;
@@ -32,9 +32,9 @@ public final class BrokerConfig {
         this.topicDefaults = ReadSettings.topicDefaultsIn(layers);
     }
 
-    /// Reads and checks everything that the node is started with.
+    /// Reads and validates the static config.
     ///
-    /// @throws InvalidSettingException one sentence about the first setting that cannot be followed
+    /// @throws InvalidSettingException if a setting is invalid or refused
     public static BrokerConfig load(Sources sources) {
         StartSettings start = StartSettings.read(sources);
         Layers layers = new Layers(Map.of(), Map.of(), start.settings());
@@ -51,13 +51,13 @@ public final class BrokerConfig {
         return complete;
     }
 
-    /// What no single setting can know to be wrong.
+    /// Validates the constraints that involve several settings.
     private void checkTogether() {
         interBrokerListener();
         cluster();
         if (getInt("group.min.session.timeout.ms") > getInt("group.max.session.timeout.ms")) {
             throw new InvalidSettingException(
-                    "group.min.session.timeout.ms=%s is above group.max.session.timeout.ms=%s."
+                    "group.min.session.timeout.ms=%s must not exceed group.max.session.timeout.ms=%s."
                             .formatted(
                                     getInt("group.min.session.timeout.ms"),
                                     getInt("group.max.session.timeout.ms")));
@@ -65,20 +65,20 @@ public final class BrokerConfig {
         if (getInt("group.consumer.heartbeat.interval.ms")
                 >= getInt("group.consumer.session.timeout.ms")) {
             throw new InvalidSettingException(
-                    "group.consumer.heartbeat.interval.ms=%s has to be below group.consumer.session.timeout.ms=%s."
+                    "group.consumer.heartbeat.interval.ms=%s must be less than group.consumer.session.timeout.ms=%s."
                             .formatted(
                                     getInt("group.consumer.heartbeat.interval.ms"),
                                     getInt("group.consumer.session.timeout.ms")));
         }
         if (logDirs().isEmpty()) {
-            throw new InvalidSettingException("log.dirs is empty; name at least one directory.");
+            throw new InvalidSettingException("log.dirs is empty; set at least one directory.");
         }
     }
 
-    /// These settings as they hold for this node in the cluster of `image`. Asked of those that the
-    /// node was started with.
+    /// Returns the effective config of this node in the cluster that `image` describes. Must be
+    /// called on the config that the node was started with.
     ///
-    /// @param known is given back where it still holds: all settings are read again otherwise
+    /// @param known returned if it is still current, which avoids parsing all settings again
     BrokerConfig in(ClusterImage image, BrokerConfig known) {
         var agreed = CommonSettings.agreed(nodeId(), layers.startedWith(), image);
         var clusterDefault = image.configs(CommonSettings.ALL_NODES);
@@ -87,11 +87,10 @@ public final class BrokerConfig {
         return known.layers.equals(now) ? known : new BrokerConfig(now, start, listeners);
     }
 
-    /// These settings with the cluster's changes laid over them; the changes that were laid over
-    /// them before go.
+    /// Returns a snapshot in which the given dynamic configs replace the previous ones.
     ///
-    /// @param clusterDefault what was changed for every node
-    /// @param own what was changed for this node
+    /// @param clusterDefault the dynamic cluster-wide defaults
+    /// @param own the dynamic config of this node
     BrokerConfig with(Map<String, String> clusterDefault, Map<String, String> own) {
         return new BrokerConfig(
                 new Layers(Map.copyOf(own), Map.copyOf(clusterDefault), layers.startedWith()),
@@ -99,7 +98,7 @@ public final class BrokerConfig {
                 listeners);
     }
 
-    /// These settings after the cluster gave this node its number.
+    /// Returns a copy with the node id that the cluster assigned.
     public BrokerConfig withNodeId(int nodeId) {
         Map<String, String> settings = new HashMap<>(layers.startedWith());
         settings.put("node.id", Integer.toString(nodeId));
@@ -110,7 +109,7 @@ public final class BrokerConfig {
                 listeners);
     }
 
-    /// These settings without `controller.quorum.voters` and `controller.quorum.bootstrap.servers`.
+    /// Returns a copy without `controller.quorum.voters` and `controller.quorum.bootstrap.servers`.
     public BrokerConfig withoutControllerAddresses() {
         Map<String, String> settings = new HashMap<>(layers.startedWith());
         settings.remove(ControllerAddresses.VOTERS);
@@ -121,43 +120,43 @@ public final class BrokerConfig {
                 listeners);
     }
 
-    /// The role that the node runs in. A node with a client listener is always a broker: earlier
-    /// releases ran such a node with partitions even under `process.roles=controller`.
+    /// Returns the effective role. A node with a client listener is always a broker, because
+    /// earlier releases placed partitions on such a node even with `process.roles=controller`.
     public NodeRole role() {
         NodeRole role = NodeRole.of(getList(NodeRole.SETTING));
         return role == NodeRole.CONTROLLER && !listeners.isEmpty() ? NodeRole.COMBINED : role;
     }
 
-    /// One sentence for each setting that was given and has no effect, or not the one it had.
+    /// Returns one warning for each setting that is set but ignored.
     public List<String> warnings() {
         return start.warnings();
     }
 
-    /// Every setting that is set, as text, including the keys that only a plug-in knows. This is
-    /// the map that a plug-in's `configure` receives.
+    /// Returns every setting that is set, as text, including the keys that only a plug-in knows.
+    /// This is the map that a plug-in's `configure` receives.
     public Map<String, String> originals() {
         Map<String, String> originals = new HashMap<>(start.originals());
         layers.names().forEach(name -> originals.put(name, layers.text(name)));
         return Map.copyOf(originals);
     }
 
-    /// The SCRAM users that the environment names for a new cluster.
+    /// Returns the SCRAM users that the environment defines for a new cluster.
     public List<InitialUser> initialUsers() {
         return start.initialUsers();
     }
 
-    /// The loader of the classes that settings name.
+    /// Returns the loader for the classes that settings name.
     public Plugins plugins() {
         return Plugins.of(getList(Plugins.PATH));
     }
 
-    /// The listeners for clients; controller listeners are not among them. Empty on a
+    /// Returns the client listeners, which exclude the controller listeners. Empty on a
     /// controller-only node.
     public List<ListenerSpec> listeners() {
         return listeners;
     }
 
-    /// The entries of `listeners` that `controller.listener.names` names, in that order.
+    /// Returns the entries of `listeners` that are in `controller.listener.names`, in that order.
     public List<ListenerSpec> controllerListeners() {
         return Listeners.readControllers(
                 getList("listeners"),
@@ -166,31 +165,32 @@ public final class BrokerConfig {
                 getList("controller.listener.names"));
     }
 
-    /// What holds for the certificates and users of one listener: typed, by Kafka's names, without
-    /// what is not set.
+    /// Returns the typed TLS and SASL settings of one listener by their Kafka names, omitting those
+    /// that are not set.
     ///
-    /// @throws InvalidSettingException one that is meant for this listener alone cannot be read
+    /// @throws InvalidSettingException if a listener-prefixed value is invalid
     public Map<String, Object> securityOf(ListenerSpec listener) {
         return ListenerSettings.of(listener, layers);
     }
 
-    /// How many new connections one listener accepts in a second, beside what the node does.
+    /// Returns the listener's limit on new connections per second, which applies in addition to the
+    /// node's limit.
     public int connectionRateOf(ListenerSpec listener) {
         return ListenerSettings.connectionRate(listener, layers);
     }
 
-    /// These settings, if this were changed for this node.
+    /// Returns the snapshot that a dynamic change for this node would produce.
     ///
-    /// @param own all that is changed for it then
+    /// @param own the complete dynamic config of this node after the change
     public BrokerConfig changedHere(Map<String, String> own) {
         return with(layers.clusterDefault(), start.dynamicSecrets().validate(own));
     }
 
-    /// The listener that Kafka would use between brokers: `inter.broker.listener.name`, otherwise
-    /// the one for `security.inter.broker.protocol`. A controller-only node has only its controller
-    /// listener.
+    /// Returns the listener that Kafka would use between brokers: `inter.broker.listener.name`,
+    /// otherwise the one for `security.inter.broker.protocol`. A controller-only node has only its
+    /// controller listener.
     ///
-    /// @throws InvalidSettingException the setting matches no listener
+    /// @throws InvalidSettingException if the setting matches no listener
     public ListenerSpec interBrokerListener() {
         if (listeners.isEmpty() || find("inter.broker.listener.name").isPresent()) {
             return addressListener();
@@ -212,7 +212,7 @@ public final class BrokerConfig {
                                         .formatted(setting, protocol)));
     }
 
-    /// The listener whose host is the default for the port between nodes. It does not follow
+    /// Returns the listener whose host is the default for the port between nodes. It ignores
     /// `security.inter.broker.protocol`, so that an upgrade keeps the node's address.
     ListenerSpec addressListener() {
         if (listeners.isEmpty()) {
@@ -226,15 +226,15 @@ public final class BrokerConfig {
                         new InvalidSettingException(
                                 "inter.broker.listener.name cannot be "
                                         + name.orElse("")
-                                        + ": listeners has no such name."));
+                                        + ": listeners has no listener with that name."));
     }
 
-    /// This node among the others.
+    /// Returns the settings for cluster membership and the admin endpoint.
     public ClusterConfig cluster() {
         return ClusterConfig.of(this);
     }
 
-    /// This node's number; -1 when the cluster is to choose.
+    /// Returns the node id, or -1 if the cluster has yet to assign one.
     public int nodeId() {
         return getInt("node.id");
     }
@@ -243,7 +243,7 @@ public final class BrokerConfig {
         return find("broker.rack");
     }
 
-    /// The cluster that the operator named; empty when any will do.
+    /// Returns the configured cluster id; empty if the node may belong to any cluster.
     public Optional<String> clusterId() {
         return find("moldau.cluster.id");
     }
@@ -257,12 +257,12 @@ public final class BrokerConfig {
         return find("metadata.log.dir").map(Path::of).orElseGet(() -> logDirs().getFirst());
     }
 
-    /// What the logs of a topic without settings of its own follow.
+    /// Returns the log config of a topic without overrides.
     public LogConfig topicDefaults() {
         return topicDefaults;
     }
 
-    /// What the logs of a topic with these settings of its own follow.
+    /// Returns the log config of a topic with the given overrides. Invalid overrides are skipped.
     public LogConfig topic(Map<String, String> overrides) {
         LogConfig config = topicDefaults;
         for (Map.Entry<String, String> override : overrides.entrySet()) {
@@ -277,35 +277,36 @@ public final class BrokerConfig {
         return config;
     }
 
-    /// The value of one topic setting, whether it is the topic's own or the broker's.
+    /// Returns the effective value of a topic setting: the override if it is valid, otherwise the
+    /// broker's value.
     ///
     /// @param name a topic-level name, such as `min.insync.replicas`
     public String topicValue(String name, Map<String, String> overrides) {
         TopicSetting topic =
                 SettingTable.topic(name)
                         .orElseThrow(
-                                () -> new IllegalArgumentException("no topic setting " + name));
+                                () -> new IllegalArgumentException("unknown topic setting " + name));
         String own = overrides.get(name);
-        return topic.setting().read(own).isPresent() ? own.strip() : topic.fallback(layers);
+        return topic.setting().read(own).isPresent() ? own.strip() : topic.fallback(layers::value);
     }
 
-    /// What DescribeConfigs tells of this node.
+    /// Returns the DescribeConfigs entries of this node.
     public List<ConfigEntry> describeBroker() {
         return Describe.broker(layers);
     }
 
-    /// What DescribeConfigs tells of the default that all nodes share.
+    /// Returns the DescribeConfigs entries of the cluster-wide default.
     public List<ConfigEntry> describeClusterDefault() {
         return Describe.clusterDefault(layers.clusterDefault());
     }
 
-    /// What DescribeConfigs tells of a topic with these settings of its own.
+    /// Returns the DescribeConfigs entries of a topic with the given overrides.
     public List<ConfigEntry> describeTopic(Map<String, String> overrides) {
         return Describe.topic(plainTopic(), layers, overrides);
     }
 
-    /// A topic that sets nothing for itself. Described once: all topics share it but for what they
-    /// set.
+    /// Returns the entries of a topic without overrides. They are cached, because all topics share
+    /// them except for their overrides.
     private List<ConfigEntry> plainTopic() {
         if (plainTopic.isEmpty()) {
             plainTopic = Describe.plainTopic(layers);
@@ -313,7 +314,7 @@ public final class BrokerConfig {
         return plainTopic;
     }
 
-    /// What the node was started with, by name: file, environment and command line.
+    /// Returns the static config, merged from the file, the environment and the command line.
     Map<String, String> startedWith() {
         return layers.startedWith();
     }
@@ -322,7 +323,7 @@ public final class BrokerConfig {
         return layers;
     }
 
-    /// A whole number, whatever width Kafka gives it.
+    /// Returns a setting of any integer type as an `int`.
     public int getInt(String name) {
         return Math.toIntExact(getLong(name));
     }
@@ -331,7 +332,7 @@ public final class BrokerConfig {
         return (Short) value(name);
     }
 
-    /// Also for settings whose type is narrower.
+    /// Returns a setting of any integer type as a `long`.
     public long getLong(String name) {
         return ((Number) value(name)).longValue();
     }
@@ -348,7 +349,7 @@ public final class BrokerConfig {
         return (String) value(name);
     }
 
-    /// @return empty for a list that is not set
+    /// Returns a list setting, or an empty list if it is not set.
     public List<String> getList(String name) {
         Object value = known(name);
         if (value == null) {
@@ -357,19 +358,19 @@ public final class BrokerConfig {
         return ((List<?>) value).stream().map(String.class::cast).toList();
     }
 
-    /// The text of a setting that need not be set.
+    /// Returns a string setting, unless it is not set or empty.
     public Optional<String> find(String name) {
         return Optional.ofNullable((String) known(name)).filter(text -> !text.isEmpty());
     }
 
-    /// The text of a password that need not be set.
+    /// Returns a password setting, unless it is not set or empty.
     public Optional<String> findPassword(String name) {
         return Optional.ofNullable((Password) known(name))
                 .map(Password::value)
                 .filter(text -> !text.isEmpty());
     }
 
-    /// Connections that single addresses may hold, by address or host name.
+    /// Returns the connection limits of individual clients by IP address or host name.
     public Map<String, Integer> connectionsPerIpOverrides() {
         String name = "max.connections.per.ip.overrides";
         return Checks.connectionsPerHost(name, getString(name));
@@ -382,7 +383,7 @@ public final class BrokerConfig {
     private @Nullable Object known(String name) {
         Object value = values.getOrDefault(name, ReadSettings.defaultOf(name));
         if (value == null && SettingTable.broker(name).isEmpty()) {
-            throw new IllegalArgumentException("there is no setting " + name);
+            throw new IllegalArgumentException("unknown setting " + name);
         }
         return value;
     }

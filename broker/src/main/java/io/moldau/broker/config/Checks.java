@@ -11,8 +11,8 @@ import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/// What single settings allow beyond a range of numbers. Their words are Kafka's where its own
-/// validators speak.
+/// Validators for setting values that need more than a numeric range. Kafka's own validators are
+/// used where they exist, so their messages match Kafka's.
 final class Checks {
     static final Validator CLEANUP_POLICY = ValidList.in("compact", "delete");
     static final Validator TIMESTAMP_TYPE = ValidString.in("CreateTime", "LogAppendTime");
@@ -32,7 +32,7 @@ final class Checks {
     static final Validator REPLICA_SELECTOR =
             LambdaValidator.with(
                     (name, value) -> checkSelector(name, (String) value),
-                    () -> ""); // Kafka lists no values.
+                    () -> ""); // Kafka lists no valid values.
     private static final Pattern THROTTLED_REPLICA = Pattern.compile("\\d+:\\d+");
 
     static final Validator THROTTLED_REPLICAS =
@@ -45,14 +45,15 @@ final class Checks {
                     (name, value) -> {
                         if (Boolean.TRUE.equals(value)) {
                             throw new ConfigException(
-                                    name, value, "Value must be false: there is no remote storage");
+                                    name, value, "Value must be false: tiered storage is not supported");
                         }
                     },
                     () -> "false");
 
     private Checks() {}
 
-    /// Reads `host:count,…`; the host may be an IPv6 address, so the last colon divides.
+    /// Parses `host:count,…`. The host may be an IPv6 address, so each entry is split at its last
+    /// colon.
     static Map<String, Integer> connectionsPerHost(String name, String text) {
         Map<String, Integer> counts = new HashMap<>();
         for (String entry : text.split(",", -1)) {
@@ -72,7 +73,7 @@ final class Checks {
     private static void checkSelector(String name, String selector) {
         if (selector != null && !selector.isEmpty() && !selector.equals(RACK_AWARE_SELECTOR)) {
             throw new ConfigException(
-                    name, selector, "The only selector is " + RACK_AWARE_SELECTOR);
+                    name, selector, "The only supported selector is " + RACK_AWARE_SELECTOR);
         }
     }
 

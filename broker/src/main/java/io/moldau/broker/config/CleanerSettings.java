@@ -9,50 +9,46 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Compaction: who does it, how fast, with how much memory; and what a topic falls back to.
+/// Defines the settings for log compaction: the cleaner's threads, memory and I/O rate, and the
+/// defaults for topics.
 final class CleanerSettings {
     static final List<Setting> WORK =
             List.of(
                     ofBoolean(
                             "log.cleaner.enable",
                             true,
-                            "Whether logs are compacted that ask for it."),
-                    ofInt("log.cleaner.threads", 1, "How many logs are compacted at once.")
+                            "Whether this node compacts the logs whose cleanup policy includes compact."),
+                    ofInt("log.cleaner.threads", 1, "The number of logs that are compacted concurrently.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "log.cleaner.backoff.ms",
                                     15_000,
-                                    "How often logs are looked over for compaction.")
+                                    "The interval between checks for logs that need compaction.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "log.cleaner.dedupe.buffer.size",
                                     134_217_728,
-                                    "Memory for the keys of logs being compacted, 24 bytes each, of"
-                                            + " all threads together; at most a quarter of the"
-                                            + " heap, and no more than the keys need. A log with"
-                                            + " more keys is compacted in several rounds.")
+                                    "The memory for the key maps of all cleaner threads together, at 24 bytes per key. The node uses at most a quarter of the heap, and only as much as the keys need. A log with more keys than fit is compacted in several passes.")
                             .clusterWide(),
                     ofInt(
                                     "log.cleaner.io.buffer.size",
                                     524_288,
-                                    "Memory for reading and writing while compacting, of all"
-                                            + " threads together.")
+                                    "The memory for the read and write buffers of all cleaner threads together.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofType(
                                     "log.cleaner.io.buffer.load.factor",
                                     ConfigDef.Type.DOUBLE,
                                     0.9,
-                                    "How full the memory for keys may get; fuller means fewer"
-                                            + " rounds and slower ones.")
+                                    "The maximum load factor of the key map; the node uses a value between 0.1 and 0.95. A higher value means fewer but slower passes.")
                             .clusterWide(),
                     ofType(
                                     "log.cleaner.io.max.bytes.per.second",
                                     ConfigDef.Type.DOUBLE,
                                     Double.MAX_VALUE,
-                                    "How much compaction reads and writes, all threads together.")
+                                    "The limit on the bytes per second that all cleaner threads together read and write.")
                             .clusterWide());
 
     static final List<Setting> TOPICS =
@@ -61,26 +57,25 @@ final class CleanerSettings {
                                     "log.cleaner.min.cleanable.ratio",
                                     ConfigDef.Type.DOUBLE,
                                     0.5,
-                                    "A log is compacted when this share of it has not been"
-                                            + " compacted yet.")
+                                    "The fraction of a log that must be uncompacted (its dirty ratio) before the log is compacted.")
                             .allowing(Range.between(0, 1))
                             .clusterWide(),
                     ofLong(
                                     "log.cleaner.delete.retention.ms",
                                     86_400_000,
-                                    "How long a compacted log keeps the marks of deleted keys.")
+                                    "How long a compacted log retains tombstones, the records that mark a key as deleted.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "log.cleaner.min.compaction.lag.ms",
                                     0,
-                                    "A record stays uncompacted at least so long.")
+                                    "The minimum age of a record before compaction may remove it.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "log.cleaner.max.compaction.lag.ms",
                                     Long.MAX_VALUE,
-                                    "A record stays uncompacted at most so long.")
+                                    "The age of the oldest uncompacted record at which the log is compacted, regardless of its dirty ratio.")
                             .allowing(Range.atLeast(1))
                             .clusterWide());
 

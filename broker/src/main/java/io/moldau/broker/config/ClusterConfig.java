@@ -9,15 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// What the settings say about this node among the others.
+/// The settings for this node's cluster membership, the port between nodes and the admin endpoint.
 ///
-/// @param listen where the port between nodes is bound; an empty host means every interface
-/// @param listenNamed whether somebody asked for it: what was asked for and cannot be had is fatal
-/// @param join the other nodes' addresses, and perhaps this one's; empty for a cluster of one
+/// @param listen the bind address of the port between nodes; an empty host means all interfaces
+/// @param listenNamed whether the settings require that port, so that a failure to bind it is fatal
+/// @param join the addresses of the other nodes, possibly including this one; empty for a
+///     single-node cluster
 /// @param joinSetting the name of the setting that `join` comes from
-/// @param votersNamed how many voters `controller.quorum.voters` names; 0 if it is not used
-/// @param host the name under which the others may know this node, where the settings tell
-/// @param admin where the operator's HTTP port is bound; empty for nowhere
+/// @param votersNamed the number of voters in `controller.quorum.voters`; 0 if it is not used
+/// @param host the name by which other nodes can reach this one, if the settings give one
+/// @param admin the bind address of the admin endpoint; empty if it is disabled
+/// @param adminNamed whether `admin.listen` is set
 public record ClusterConfig(
         HostPort listen,
         boolean listenNamed,
@@ -29,14 +31,14 @@ public record ClusterConfig(
         Optional<ClusterSecret> secret,
         Optional<HostPort> admin,
         boolean adminNamed) {
-    /// The port between nodes where neither `cluster.listen` nor Kafka's KRaft settings give one.
+    /// The port between nodes if neither `cluster.listen` nor Kafka's KRaft settings give one.
     public static final int DEFAULT_PORT = ClusterKeys.CLUSTER_PORT;
 
     private static final String JOIN = "cluster.join";
     private static final Pattern LITERAL_ADDRESS = Pattern.compile("[\\d.]+|[0-9a-fA-F:.]*:.*");
     private static final HostPort ADMIN = new HostPort("127.0.0.1", ClusterKeys.ADMIN_PORT);
 
-    /// PEM files; both ends show and check a certificate.
+    /// The PEM files for mutual TLS between nodes.
     public record Tls(Path certificate, Path key, Path trusted) {}
 
     static ClusterConfig of(BrokerConfig config) {
@@ -70,7 +72,8 @@ public record ClusterConfig(
                 admin.isPresent());
     }
 
-    /// Whether `join` may name any subset of the controllers, and a different one on each node.
+    /// Returns true if `join` may list any subset of the controllers, and a different one on each
+    /// node.
     public boolean isPartialList() {
         return joinSetting.equals(ControllerAddresses.BOOTSTRAP_SERVERS);
     }
@@ -93,8 +96,8 @@ public record ClusterConfig(
         return new HostPort(hostOf(config), isClientPort(port, config) ? DEFAULT_PORT : port);
     }
 
-    /// Depends only on the settings, so that a firewall rule can name it, and on the node id, so
-    /// that several brokers can share a host.
+    /// Returns the port of a broker-only node. It depends only on the settings, so that a firewall
+    /// rule can name it, and includes the node id, so that several brokers can share a host.
     private static int brokerPort(BrokerConfig config) {
         int port =
                 ClusterKeys.BROKER_PORT_FIRST
@@ -109,7 +112,8 @@ public record ClusterConfig(
         return config.listeners().stream().anyMatch(listener -> listener.port() == port);
     }
 
-    /// The name of this node in the list of controllers, or the advertised one.
+    /// Returns this node's host in the list of controllers, or else the advertised host of its
+    /// controller listener.
     private static Optional<String> controllerHost(
             BrokerConfig config, ControllerAddresses addresses) {
         return addresses
@@ -122,12 +126,13 @@ public record ClusterConfig(
                                 .flatMap(ClusterConfig::advertisedHost));
     }
 
-    /// The host of the listener that stands for this node. One that is bound everywhere but tells
-    /// clients an address of this machine is bound to that: several nodes may share a machine. A
-    /// name is not looked up for this, since many machines take their own for loopback.
+    /// Returns the default bind host, which is the host of [BrokerConfig#addressListener]. If that
+    /// listener binds all interfaces but advertises a local IP address, that address is used, so
+    /// that several nodes can share a machine. Host names are not resolved, because many machines
+    /// resolve their own name to loopback.
     private static String hostOf(BrokerConfig config) {
         ListenerSpec listener = config.addressListener();
-        if (!Listeners.isEverywhere(listener.host())) {
+        if (!HostPort.isWildcard(listener.host())) {
             return listener.host();
         }
         return advertisedHost(listener).filter(ClusterConfig::isOwnAddress).orElse("");

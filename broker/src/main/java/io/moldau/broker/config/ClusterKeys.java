@@ -2,14 +2,14 @@ package io.moldau.broker.config;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
-/// Reads addresses and durations as the settings between nodes write them.
+/// Parses and validates the addresses in the cluster and admin settings, and defines their default
+/// ports.
 final class ClusterKeys {
     static final int CLUSTER_PORT = 9094;
 
@@ -26,9 +26,6 @@ final class ClusterKeys {
 
     private static final Pattern HOST_PORT =
             Pattern.compile("(?:\\[([0-9a-fA-F:.%\\w]+)\\]|([^:\\[\\]\\s/,]*))(?::(\\d{1,5}))?");
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})\\s*(ms|s|m|h|d)");
-    private static final Map<String, Long> UNIT_MS =
-            Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
     private static final int PORT_MAX = 65_535;
 
     static final Validator ADDRESS =
@@ -64,7 +61,7 @@ final class ClusterKeys {
         for (Object address : addresses) {
             boolean named =
                     parse((String) address, CLUSTER_PORT)
-                            .filter(at -> !Listeners.isEverywhere(at.host()))
+                            .filter(at -> !HostPort.isWildcard(at.host()))
                             .isPresent();
             if (!named) {
                 throw new ConfigException(
@@ -73,7 +70,7 @@ final class ClusterKeys {
         }
     }
 
-    /// @return empty for what is no address
+    /// Parses `HOST` or `HOST:PORT`. Returns empty if `text` is not a valid address.
     static Optional<HostPort> parse(String text, int portIfNone) {
         var parts = HOST_PORT.matcher(text.strip());
         if (!parts.matches() || text.isBlank()) {
@@ -92,18 +89,5 @@ final class ClusterKeys {
                     .ifPresent(addresses::add);
         }
         return List.copyOf(addresses);
-    }
-
-    /// `10m` in milliseconds.
-    ///
-    /// @throws InvalidSettingException it has no number, or no unit
-    static long durationMs(String name, String text) {
-        var parts = DURATION.matcher(text.strip());
-        if (!parts.matches()) {
-            throw new InvalidSettingException(
-                    "%s cannot be %s; write a number and a unit (ms, s, m, h, d), such as 10m."
-                            .formatted(name, text));
-        }
-        return Long.parseLong(parts.group(1)) * UNIT_MS.get(parts.group(2));
     }
 }

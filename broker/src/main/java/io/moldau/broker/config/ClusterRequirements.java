@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Decides from the settings alone whether a node may start without a cluster of its own yet.
+/// Decides from the settings alone whether a node that does not belong to a cluster yet may start.
 ///
 /// These checks apply to a node with an empty data directory. A node that already has metadata
 /// opens it in any case.
@@ -13,7 +13,7 @@ public final class ClusterRequirements {
 
     private ClusterRequirements() {}
 
-    /// The settings of Kafka that imply other nodes, as text for a message. Empty if there are
+    /// Returns the Kafka settings that imply other nodes, as text for a message. Empty if there are
     /// none, or if `cluster.join` is set, which takes precedence over them.
     public static Optional<String> impliedBy(BrokerConfig config) {
         if (!config.getList("cluster.join").isEmpty()) {
@@ -33,7 +33,7 @@ public final class ClusterRequirements {
                 : replicatedSetting(config).map(setting -> ZOOKEEPER + " with " + setting);
     }
 
-    /// The first setting that is given and needs more than one broker.
+    /// Returns the first configured setting that needs more than one broker.
     private static Optional<String> replicatedSetting(BrokerConfig config) {
         return new TreeMap<>(config.originals())
                 .entrySet().stream()
@@ -53,7 +53,7 @@ public final class ClusterRequirements {
                 && Integer.parseInt(setting.getValue()) > 1;
     }
 
-    /// Why a node with an empty data directory must not start; empty if it may.
+    /// Returns the reason why a node with an empty data directory must not start; empty if it may.
     public static Optional<String> rejection(BrokerConfig config) {
         return clientListenerOnController(config)
                 .or(() -> roleContradictsVoters(config))

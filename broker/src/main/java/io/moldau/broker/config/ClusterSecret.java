@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The word that the nodes of a cluster know each other by, or the file that has it.
+/// The shared secret with which nodes authenticate to each other, or the file that contains it.
 ///
-/// @param required whether a node that does not prove it is refused
+/// @param required whether a node that does not authenticate with the secret is rejected
 public record ClusterSecret(Optional<String> text, Optional<Path> file, boolean required) {
-    /// Shorter ones could be guessed by who has listened.
+    /// A shorter secret could be brute-forced from a captured handshake.
     private static final int LENGTH_MIN = 16;
 
     static Optional<ClusterSecret> of(BrokerConfig config) {
@@ -17,7 +17,7 @@ public record ClusterSecret(Optional<String> text, Optional<Path> file, boolean 
         var file = config.find("cluster.secret.file").map(Path::of);
         if (text.isPresent() && file.isPresent()) {
             throw new InvalidSettingException(
-                    "cluster.secret and cluster.secret.file are both set; leave one out.");
+                    "cluster.secret and cluster.secret.file are both set; remove one of them.");
         }
         return text.isEmpty() && file.isEmpty()
                 ? Optional.empty()
@@ -26,12 +26,14 @@ public record ClusterSecret(Optional<String> text, Optional<Path> file, boolean 
                                 text, file, config.getBoolean("cluster.secret.required")));
     }
 
-    /// @throws InvalidSettingException it cannot be read, or is too short
+    /// Returns the secret.
+    ///
+    /// @throws InvalidSettingException if its file cannot be read or it is too short
     public String read() {
         var secret = text.orElseGet(() -> firstLine(file.orElseThrow()));
         if (secret.length() < LENGTH_MIN) {
             throw new InvalidSettingException(
-                    "The cluster.secret has %s characters and could be guessed; make one with: openssl rand -hex 32"
+                    "cluster.secret is too short (%s characters) and could be guessed; generate one with: openssl rand -hex 32"
                             .formatted(secret.length()));
         }
         return secret;

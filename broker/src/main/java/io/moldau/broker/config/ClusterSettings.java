@@ -11,148 +11,98 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 
-/// How this node finds the others, and when they take it for dead.
+/// Defines the settings for connections between nodes, failure detection, leader balancing and the
+/// admin endpoint.
 final class ClusterSettings {
     static final List<Setting> ALL =
             List.of(
                     unset(
                                     "cluster.listen",
                                     ConfigDef.Type.STRING,
-                                    "Where the other nodes reach this one, as HOST:PORT; everything"
-                                            + " between nodes goes over this one port. If not set:"
-                                            + " the controller listener with Kafka's KRaft settings, or"
-                                            + " port 9700 + node.id mod 100 on a broker-only node;"
-                                            + " otherwise the host of the first listener, port 9094. A node"
-                                            + " without peers goes on without it when that"
-                                            + " port is taken.")
+                                    "The address of the port between nodes, as HOST:PORT; all traffic between nodes uses this port. With Kafka's KRaft settings the default is the controller listener, or port 9700 + node.id mod 100 on a broker-only node. Otherwise it is port 9094 on the host of the first listener; if that port is in use, a node without peers runs without it.")
                             .allowing(ClusterKeys.ADDRESS),
                     unset(
                                     "cluster.join",
                                     ConfigDef.Type.LIST,
-                                    "The cluster addresses of other nodes, as HOST or HOST:PORT"
-                                            + " separated by commas; this node's own may be among"
-                                            + " them. Nodes that name each other found a cluster"
-                                            + " together, or join the one that is there. Without it"
-                                            + " a node is a cluster of one, which others may join."
-                                            + " The environment variable MOLDAU_JOIN and --join set"
-                                            + " it too.")
+                                    "The cluster.listen addresses of the other nodes, as HOST or HOST:PORT separated by commas; the list may include this node. New nodes that list each other bootstrap a cluster together, or join the cluster that already exists. Without this setting or a list of controllers, the node is a single-node cluster that other nodes may join. MOLDAU_JOIN and --join also set it.")
                             .allowing(ClusterKeys.ADDRESSES),
                     unset(
                             "cluster.tls.certificate",
                             ConfigDef.Type.STRING,
-                            "The PEM file with the certificate, and the chain above it, that this"
-                                    + " node shows the others. It is set together with"
-                                    + " cluster.tls.key and cluster.tls.trusted, or none of them"
-                                    + " is."),
+                            "The PEM file with the certificate chain that this node presents to other nodes. It must be set together with cluster.tls.key and cluster.tls.trusted."),
                     unset(
                             "cluster.tls.key",
                             ConfigDef.Type.STRING,
-                            "The PEM file with the private key of cluster.tls.certificate, in"
-                                    + " PKCS#8 or OpenSSL's traditional form, not encrypted."),
+                            "The PEM file with the unencrypted private key for cluster.tls.certificate, in PKCS#8 or OpenSSL's traditional format."),
                     unset(
                             "cluster.tls.trusted",
                             ConfigDef.Type.STRING,
-                            "The PEM file with the certificates that the other nodes' own must come"
-                                    + " from; both ends of a connection check."),
+                            "The PEM file with the trusted certificates for connections between nodes. Both ends of a connection verify the other's certificate against it."),
                     unset(
                             "cluster.secret",
                             ConfigDef.Type.PASSWORD,
-                            "A word of 16 characters or more that only the nodes of this cluster"
-                                    + " know. Each end of a connection between nodes proves that it"
-                                    + " knows it before anything else is said. It does not encrypt:"
-                                    + " where others could listen, cluster.tls.* does."),
+                            "A shared secret of at least 16 characters with which both ends of a connection between nodes authenticate before any other traffic. It does not encrypt the connection; use cluster.tls.* for that."),
                     unset(
                             "cluster.secret.file",
                             ConfigDef.Type.STRING,
-                            "The file whose first line is the cluster.secret."),
+                            "A file whose first line is the cluster secret; an alternative to cluster.secret."),
                     ofBoolean(
                             "cluster.secret.required",
                             true,
-                            "Whether this node speaks only with nodes that prove the"
-                                    + " cluster.secret. False is for the time in which a running"
-                                    + " cluster gets its secret node by node."),
+                            "Whether this node rejects nodes that do not authenticate with the cluster secret. Set it to false only during the rolling restarts that add or change the secret."),
                     ofType(
                                     "cluster.protection",
                                     ConfigDef.Type.STRING,
                                     "auto",
-                                    "How the credentials of the controller or inter-broker listener"
-                                            + " protect the port between nodes when neither"
-                                            + " cluster.secret nor cluster.tls.* is set. auto: they"
-                                            + " are required, except in a cluster that was founded"
-                                            + " without protection. optional: they are used, but"
-                                            + " nodes without them are accepted, for a rolling"
-                                            + " change. required: they are always required. none:"
-                                            + " anyone who reaches the port can join.")
+                                    "How the credentials of the controller or inter-broker listener protect the port between nodes when neither cluster.secret nor cluster.tls.* is set. auto: they are required, except in a cluster that was bootstrapped without protection. optional: they are used, but nodes without them are accepted, for a rolling change. required: they are always required. none: anyone who reaches the port can join.")
                             .allowing(ValidString.in("auto", "optional", "required", "none")),
                     ofType(
                             "ssl.endpoint.identification.algorithm",
                             ConfigDef.Type.STRING,
                             "https",
-                            "Whether a node that dials another with a listener's certificates"
-                                    + " verifies the host name: https, or empty for no"
-                                    + " verification."),
+                            "Whether a node verifies the host name when it connects to another node with a listener's certificates: https, or empty for no verification."),
                     ofInt(
                                     "broker.session.timeout.ms",
                                     2000,
-                                    "How long the controller may hear nothing from a node before it"
-                                            + " takes its partitions away. A node whose process"
-                                            + " ended is noticed at once.")
+                                    "How long the controller waits for a heartbeat before it fences a node and elects other leaders for its partitions. A node whose process has exited is fenced immediately.")
                             .allowing(Range.atLeast(100)),
                     ofLong(
                                     ClusterKeys.REPLACE_AFTER,
                                     600_000,
-                                    "How long a voter of the metadata quorum may be away before"
-                                            + " another node votes in its place."
-                                            + " quorum.voter.replace.after takes the same with a"
-                                            + " unit, such as 10m.")
+                                    "How long a voter of the metadata quorum may be offline before another node replaces it as a voter. quorum.voter.replace.after accepts the same value with a unit, such as 10m.")
                             .allowing(Range.atLeast(0)),
                     ofLong(
                                     "cluster.upgrade.finalize.after.ms",
                                     86_400_000,
-                                    "How long all nodes must have run a newer version before the"
-                                            + " cluster uses what only that version knows; until"
-                                            + " then each can go back to the version before. It"
-                                            + " begins anew when another node becomes the"
-                                            + " controller. -1 waits for moldau cluster upgrade"
-                                            + " finalize.")
+                                    "How long all nodes must have run a newer version before the controller finalizes its feature level; until then, any node can be downgraded to the previous version. The period restarts when the controller changes. With -1, only moldau cluster upgrade finalize completes the upgrade.")
                             .allowing(Range.atLeast(-1)),
                     ofBoolean(
                             "controlled.shutdown.enable",
                             true,
-                            "Whether a node that is told to stop first hands its leadership to"
-                                    + " others."),
+                            "Whether a node transfers the leadership of its partitions to other nodes before it shuts down."),
                     ofBoolean(
                             "auto.leader.rebalance.enable",
                             true,
-                            "Whether partitions go back to the first replica of their list when"
-                                    + " that is in sync again."),
+                            "Whether leadership moves back to a partition's preferred replica, the first in its assignment, once that replica is in sync."),
                     ofLong(
                                     "leader.imbalance.check.interval.seconds",
                                     300,
-                                    "How often the controller looks for partitions that another"
-                                            + " replica than the first leads; besides, once when a"
-                                            + " whole cluster has started.")
+                                    "The interval between the controller's checks for partitions that their preferred replica does not lead. An additional check runs after a restart of the whole cluster.")
                             .allowing(Range.atLeast(1)),
                     ofLong(
                             "replica.lag.time.max.ms",
                             30_000,
-                            "A follower that was not at the end of the leader's log for so long"
-                                    + " leaves the in-sync replicas."),
+                            "A follower is removed from the ISR if it has not caught up with the leader's log end offset within this time."),
                     unset(
                                     "admin.listen",
                                     ConfigDef.Type.STRING,
-                                    "Where /livez, /readyz, /metrics, /safe-to-stop and /segments"
-                                            + " answer, as HOST:PORT; none for nowhere. If not set:"
-                                            + " 127.0.0.1:9644, and nowhere when that is taken.")
+                                    "The address of the HTTP admin endpoint, as HOST:PORT; none disables it. It serves /livez, /readyz, /safe-to-stop, /metrics and /segments, and, only to clients on the same machine, /clients, /admins, /denials, /groups, /past and /expiring. The default is 127.0.0.1:9644; if that port is in use, the node runs without the endpoint.")
                             .allowing(ClusterKeys.ADDRESS_OR_NONE),
                     ofType(
                             "admin.allowed.hosts",
                             ConfigDef.Type.LIST,
                             "",
-                            "Host names that the admin port accepts in the Host header, besides IP"
-                                    + " addresses, localhost and the node's own names; *.suffix"
-                                    + " and * are patterns. If empty, probes and metrics on an"
-                                    + " address other than loopback accept any name."));
+                            "Host names that the admin endpoint accepts in the Host header, besides IP addresses, localhost and the node's own names; *.suffix and * are patterns. If empty, probes and metrics on an address other than loopback accept any name."));
 
     private ClusterSettings() {}
 }

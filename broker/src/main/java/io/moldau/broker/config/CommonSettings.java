@@ -21,28 +21,29 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Settings that all nodes have in common, since one node goes on where another one left off: what
-/// a topic falls back to, what a new topic gets, how long a group's offsets are kept.
+/// Resolves the settings that must be the same on all nodes, because one node takes over partitions
+/// and groups from another: topic defaults, the defaults for new topics, offset retention and the
+/// like.
 ///
-/// No node goes by its own file alone. Each tells the cluster what it was started with, and most of
-/// those that say something decide; where as many say one thing as another, the lowest node id
-/// does. A node that says nothing follows. So one file that was forgotten changes nothing, and new
-/// values in all files hold once most nodes were started with them. What was changed while running
-/// goes before.
+/// No node applies its own static value directly. Each reports its static config to the metadata,
+/// and the value that the most nodes set wins; a tie goes to the lowest node id. A node that does
+/// not set a value has no vote. Thus one outdated file changes nothing, and a new value takes
+/// effect once most nodes have restarted with it. Dynamic configs take precedence.
 ///
-/// A controller-only node counts only for [#CONTROLLER_NAMES], and only where no broker sets them:
-/// its file commonly has sample values, such as a retention time, that Kafka never applies.
+/// A controller-only node votes only on [#CONTROLLER_NAMES], and only if no broker sets them: its
+/// file commonly has sample values, such as a retention time, that Kafka never applies.
 ///
-/// [#ELECTIONS] are the metadata's own: the files only give the first value.
+/// [#ELECTIONS] are stored in the metadata; the static config only provides their initial values.
 public final class CommonSettings {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
-    /// By these the metadata chooses leaders, and a leader acknowledges. Never a single node's.
+    /// The settings that govern both leader elections and acknowledgements. They can never be set
+    /// for a single node.
     static final Set<String> ELECTIONS = Set.of(MIN_ISR, UNCLEAN);
 
-    /// Before the name of a setting, among those of a node: what it was started with. No setting's
-    /// name has a colon.
+    /// The prefix of the entries in a node's dynamic config that report its static config. No
+    /// setting name contains a colon.
     private static final String STARTED_WITH = "started-with:";
 
     private static final List<List<String>> OTHERS =
@@ -73,8 +74,8 @@ public final class CommonSettings {
                     .map(names -> List.of(names.split(" ")))
                     .toList();
 
-    /// Names that are only understood together, such as `log.retention.ms` and
-    /// `log.retention.hours`: they are taken from the same nodes.
+    /// Groups of settings that only make sense together, such as `log.retention.ms` and
+    /// `log.retention.hours`. Each group is voted on as a unit.
     private static final List<List<String>> TOGETHER =
             Stream.concat(
                             SettingTable.topic().stream()
@@ -99,33 +100,35 @@ public final class CommonSettings {
                     "auto.leader.rebalance.enable",
                     "leader.imbalance.check.interval.seconds");
 
-    /// Told by each node and decided by none: it must be the same in every file.
+    /// Reported by each node but not voted on: it must be the same in every node's file.
     private static final String AUTHORIZER = "authorizer.class.name";
 
     static final ConfigResource ALL_NODES = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     private CommonSettings() {}
 
-    /// Whether all nodes have the setting in common.
+    /// Returns true if `name` is a common setting.
     public static boolean contains(String name) {
         return NAMES.contains(name) || ELECTIONS.contains(name);
     }
 
-    /// Whether an entry among a node's settings is its report, and no setting.
+    /// Returns true if an entry in a node's dynamic config reports a static value instead of being
+    /// a setting.
     static boolean isReport(String name) {
         return name.startsWith(STARTED_WITH);
     }
 
-    /// What was changed while running for one node alone.
+    /// Returns the dynamic config of one node, without its report and without [#ELECTIONS].
     static Map<String, String> changedFor(int node, ClusterImage image) {
         Map<String, String> changed = new HashMap<>(image.configs(ofNode(node)));
         changed.keySet().removeIf(name -> isReport(name) || ELECTIONS.contains(name));
         return Map.copyOf(changed);
     }
 
-    /// What a node goes by in the place of all that it was started with.
+    /// Returns the static config that a node applies: its own, with the common settings replaced by
+    /// the values that won the vote.
     ///
-    /// @param startedWith this node's own, which the others may not know yet
+    /// @param startedWith this node's static config, which it may not have reported yet
     static Map<String, String> agreed(
             int self, Map<String, String> startedWith, ClusterImage image) {
         var decided = image.configs(ALL_NODES).keySet();
@@ -163,7 +166,7 @@ public final class CommonSettings {
         return node == null ? roleIn(report) == NodeRole.CONTROLLER : !node.isBroker();
     }
 
-    /// Whether the node reported `process.roles=broker` at its last start.
+    /// Returns true if the node reported `process.roles=broker` at its last start.
     public static boolean isBrokerOnly(int nodeId, ClusterImage image) {
         return roleIn(reportOf(nodeId, image)) == NodeRole.BROKER;
     }
@@ -183,7 +186,9 @@ public final class CommonSettings {
         return report;
     }
 
-    /// @param reports in order of the node ids
+    /// Returns the combination of values for `names` that the most reports contain.
+    ///
+    /// @param reports ordered by node id, which breaks ties
     private static Map<String, String> mostSay(
             List<String> names, Collection<Map<String, String>> reports) {
         Map<Map<String, String>, Integer> votes = new LinkedHashMap<>();
@@ -200,14 +205,15 @@ public final class CommonSettings {
         return chosen;
     }
 
-    /// What of a node's settings it has told itself.
+    /// Returns the entries of a node's dynamic config that report its static config.
     static Map<String, String> reportIn(Map<String, String> settings) {
         Map<String, String> report = new HashMap<>(settings);
         report.keySet().removeIf(name -> !isReport(name));
         return report;
     }
 
-    /// Why a change cannot be made for one node, in so far as no node differs from others there.
+    /// Returns a rejection if a change for a single node sets one of [#ELECTIONS], or deletes
+    /// `min.insync.replicas`.
     static Optional<ConfigChange> refusalForOneNode(List<ConfigChange.Step> steps) {
         return steps.stream()
                 .filter(step ->
@@ -218,23 +224,23 @@ public final class CommonSettings {
                         new ConfigChange.Refused(
                                 Errors.INVALID_CONFIG,
                                 step.name()
-                                        + " is the same for all nodes: set it for the cluster, or"
-                                        + " for a topic."));
+                                        + " cannot be set for a single node; set it for the cluster or for a topic."));
     }
 
-    /// The change of what holds for all nodes, unless it would leave elections without their
-    /// number.
+    /// Returns `change` to the cluster-wide defaults, or a rejection if it removes
+    /// `min.insync.replicas`, which leader elections need.
     static ConfigChange kept(Map<String, String> before, ConfigChange change) {
         return change instanceof ConfigChange.Accepted(var after)
                         && before.containsKey(MIN_ISR)
                         && !after.containsKey(MIN_ISR)
                 ? new ConfigChange.Refused(
                         Errors.INVALID_CONFIG,
-                        MIN_ISR + " of the cluster cannot be removed: set it to another value.")
+                        MIN_ISR + " cannot be removed from the cluster-wide config; set it to another value instead.")
                 : change;
     }
 
-    /// What a node was started with and does not go by, each with what holds in its place.
+    /// Returns the static values of a node that do not apply, each mapped to the value that applies
+    /// instead.
     static Map<String, String> overruled(
             int self, Map<String, String> startedWith, ClusterImage image) {
         var agreed = agreed(self, startedWith, image);
@@ -258,7 +264,7 @@ public final class CommonSettings {
         return overruled;
     }
 
-    /// Other nodes that ask their access rules, if this one was started without.
+    /// Returns the other nodes that have an authorizer, if this node is a broker without one.
     static List<Integer> guardedBeside(
             int self, Map<String, String> startedWith, ClusterImage image) {
         return hasAuthorizer(startedWith) || isControllerOnly(self, startedWith, image)
@@ -297,8 +303,8 @@ public final class CommonSettings {
         return chosen;
     }
 
-    /// The command by which the first node of a cluster gives [#ELECTIONS] their first values. A
-    /// controller-only node leaves those that it does not set to the first broker.
+    /// Returns the command with which the first node of a cluster initializes [#ELECTIONS]. A
+    /// controller-only node leaves the values that it does not set to the first broker.
     static AlterConfigs founding(BrokerConfig founder) {
         var first = new ArrayList<MetadataCommand.ConfigChange>();
         if (founder.role() != NodeRole.CONTROLLER || founder.startedWith().containsKey(MIN_ISR)) {
@@ -310,14 +316,15 @@ public final class CommonSettings {
         return new AlterConfigs(ALL_NODES, first, false);
     }
 
-    /// Taking nothing off a list leaves it as it is, or as it would begin. Every version decides
-    /// so.
+    /// Sets a value only if it is absent. Subtracting nothing keeps an existing value and otherwise
+    /// stores the fallback. Every version applies the command this way.
     private static MetadataCommand.ConfigChange ifAbsent(String name, String value) {
         return new MetadataCommand.ConfigChange(name, ConfigOp.SUBTRACT, "", value);
     }
 
-    /// The commands by which a registered node tells what it was started with, and takes back what
-    /// an earlier version let somebody set for single nodes. None if there is nothing to tell.
+    /// Returns the commands with which a registered node reports its static config, and deletes the
+    /// per-node values of [#ELECTIONS] that an earlier version allowed. Empty if the metadata is up
+    /// to date.
     static List<AlterConfigs> reports(
             int self, Map<String, String> startedWith, ClusterImage image) {
         var known = reportOf(self, image);

@@ -5,15 +5,17 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What becomes of a request to change settings: a value either way.
+/// The result of validating a request to alter configs: the new overrides, or an error.
 public sealed interface ConfigChange {
 
-    /// One step of a request.
+    /// One operation of an AlterConfigs or IncrementalAlterConfigs request.
     ///
-    /// @param value empty text for a deletion; null is refused for everything else
+    /// @param value ignored for a deletion; null is rejected for every other operation
     record Step(AlterConfigOp.OpType op, String name, @Nullable String value) {}
 
-    /// @param overrides all settings of the topic, or of that layer of the broker, after the change
+    /// A valid change.
+    ///
+    /// @param overrides the complete dynamic config of the resource after the change
     record Accepted(Map<String, String> overrides) implements ConfigChange {}
 
     record Refused(Errors error, String message) implements ConfigChange {}

@@ -14,11 +14,18 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Checks changes of topics' and brokers' settings and works out what is set afterwards.
+/// Validates changes to the configs of topics, brokers, groups and client metrics subscriptions,
+/// and computes the resulting overrides.
 ///
-/// A topic's refusals carry INVALID_CONFIG and a broker's INVALID_REQUEST, as Kafka's do.
+/// As in Kafka, an invalid value is rejected with `INVALID_CONFIG` for a topic and with
+/// `INVALID_REQUEST` for a broker.
 public final class ConfigChanges {
-    /// What is changed: which settings there are, what they fall back to, how a refusal is coded.
+    /// The rules for one type of resource.
+    ///
+    /// @param settings returns the definition of a setting
+    /// @param fallback returns the value that applies without an override
+    /// @param refusal returns the reason why a setting cannot be changed
+    /// @param error the error code of a rejection
     private record Target(
             Function<String, Optional<Setting>> settings,
             Function<String, String> fallback,
@@ -31,43 +38,44 @@ public final class ConfigChanges {
         this.broker = broker;
     }
 
-    /// IncrementalAlterConfigs of a topic.
+    /// Validates IncrementalAlterConfigs for a topic.
     ///
-    /// @param current the topic's own settings before the change
+    /// @param current the topic's overrides before the change
     public ConfigChange topic(Map<String, String> current, List<ConfigChange.Step> steps) {
         return conflict(changed(current, steps, topics()));
     }
 
-    /// AlterConfigs of a topic, and the settings of a topic to be created: all of them at once.
+    /// Validates the complete config of a topic, from AlterConfigs or CreateTopics.
     public ConfigChange replaceTopic(Map<String, String> settings) {
         return topic(Map.of(), assignments(settings));
     }
 
-    /// IncrementalAlterConfigs of one broker.
+    /// Validates IncrementalAlterConfigs for one broker.
     ///
-    /// @param current what was changed for it before
+    /// @param current the broker's dynamic config before the change
     public ConfigChange broker(Map<String, String> current, List<ConfigChange.Step> steps) {
         return CommonSettings.refusalForOneNode(steps)
                 .orElseGet(() -> changed(current, steps, brokers()));
     }
 
-    /// AlterConfigs of one broker: what is not named goes, but not what the broker itself has told.
+    /// Validates AlterConfigs for one broker. Settings that the request omits are removed, but the
+    /// broker's report of its static config is kept.
     public ConfigChange replaceBroker(Map<String, String> current, List<ConfigChange.Step> steps) {
         return broker(CommonSettings.reportIn(current), steps);
     }
 
-    /// IncrementalAlterConfigs of the default that all brokers share.
+    /// Validates IncrementalAlterConfigs for the cluster-wide default.
     public ConfigChange allBrokers(Map<String, String> current, List<ConfigChange.Step> steps) {
         return CommonSettings.kept(current, changed(current, steps, allNodes()));
     }
 
-    /// AlterConfigs of the default that all brokers share.
+    /// Validates AlterConfigs for the cluster-wide default.
     public ConfigChange replaceAllBrokers(
             Map<String, String> current, List<ConfigChange.Step> steps) {
         return CommonSettings.kept(current, changed(Map.of(), steps, allNodes()));
     }
 
-    /// IncrementalAlterConfigs of a group.
+    /// Validates IncrementalAlterConfigs for a group.
     public ConfigChange group(Map<String, String> current, List<ConfigChange.Step> steps) {
         var changed = resource(ResourceSettings.GROUP, current, steps);
         return changed instanceof ConfigChange.Accepted(var after)
@@ -75,7 +83,7 @@ public final class ConfigChanges {
                 : changed;
     }
 
-    /// IncrementalAlterConfigs of a client metrics subscription.
+    /// Validates IncrementalAlterConfigs for a client metrics subscription.
     public static ConfigChange clientMetrics(
             Map<String, String> current, List<ConfigChange.Step> steps) {
         return resource(ResourceSettings.CLIENT_METRICS, current, steps);
@@ -132,7 +140,7 @@ public final class ConfigChanges {
     private static Optional<String> ownOfEach(String name) {
         return SettingClassifier.definition(name)
                 .filter(setting -> setting.updateMode() == UpdateMode.PER_BROKER)
-                .map(_ -> name + " is each node's own: set it node by node.");
+                .map(_ -> name + " cannot be set for the whole cluster; set it for each node.");
     }
 
     private static Optional<String> unknownTopicSetting(String name) {
@@ -144,7 +152,7 @@ public final class ConfigChanges {
     private static Optional<String> unchangeable(String name) {
         Optional<Setting> setting = SettingClassifier.definition(name);
         if (CommonSettings.isReport(name)) {
-            return Optional.of(name + " is told by the broker itself.");
+            return Optional.of(name + " is reported by the broker and cannot be changed.");
         }
         if (setting.isEmpty()) {
             return SettingClassifier.dynamicChangeRejection(name);
@@ -152,8 +160,7 @@ public final class ConfigChanges {
         return setting.filter(known -> known.updateMode() == UpdateMode.READ_ONLY).isPresent()
                 ? Optional.of(
                         name
-                                + " cannot be changed while the broker runs; set it where"
-                                + " the broker is started.")
+                                + " cannot be changed while the broker runs; set it in the static configuration and restart the broker.")
                 : Optional.empty();
     }
 
@@ -174,7 +181,8 @@ public final class ConfigChanges {
         return new ConfigChange.Accepted(Map.copyOf(settings));
     }
 
-    /// Takes one step on `settings`; deleting what is not set, even an unknown name, is no mistake.
+    /// Applies one operation to `settings`. Deleting a setting that is not set is not an error,
+    /// even if its name is unknown.
     private static Optional<ConfigChange.Refused> apply(
             ConfigChange.Step step, Map<String, String> settings, Target target) {
         if (step.op() == OpType.DELETE) {
@@ -184,7 +192,7 @@ public final class ConfigChanges {
         if (step.value() == null) {
             return Optional.of(
                     new ConfigChange.Refused(
-                            Errors.INVALID_REQUEST, step.name() + " needs a value"));
+                            Errors.INVALID_REQUEST, step.name() + " requires a value"));
         }
         Optional<String> refusal = target.refusal().apply(step.name());
         if (refusal.isPresent()) {
@@ -195,7 +203,7 @@ public final class ConfigChanges {
             return Optional.of(
                     new ConfigChange.Refused(
                             Errors.INVALID_CONFIG,
-                            step.op() + " needs a list, and " + step.name() + " is not one"));
+                            step.op() + " is not allowed because " + step.name() + " is not a list"));
         }
         String value =
                 switch (step.op()) {
@@ -215,14 +223,15 @@ public final class ConfigChanges {
                 });
     }
 
-    /// The value that a list is changed from: its own, or what it falls back to.
+    /// Returns the list that APPEND or SUBTRACT starts from: the override, or else the fallback
+    /// value.
     private static String before(
             ConfigChange.Step step, Map<String, String> settings, Target target) {
         String own = settings.get(step.name());
         return own != null ? own : target.fallback().apply(step.name());
     }
 
-    /// A list as it is kept and shown: no blanks around its items, and each of them once.
+    /// Normalizes a list: removes the white space around items, and duplicates.
     private static String listed(String list) {
         List<String> items = items(list);
         return String.join(",", items.contains("") ? items : new LinkedHashSet<>(items));
@@ -253,7 +262,7 @@ public final class ConfigChanges {
         }
     }
 
-    /// What no single setting of a topic can know to be wrong.
+    /// Validates the constraints that involve several topic settings.
     private ConfigChange conflict(ConfigChange change) {
         if (change instanceof ConfigChange.Accepted(var settings)) {
             long least = Long.parseLong(broker.topicValue("min.compaction.lag.ms", settings));
@@ -261,14 +270,14 @@ public final class ConfigChanges {
             if (least > most) {
                 return new ConfigChange.Refused(
                         Errors.INVALID_CONFIG,
-                        "min.compaction.lag.ms=%s is above max.compaction.lag.ms=%s"
+                        "min.compaction.lag.ms=%s must not exceed max.compaction.lag.ms=%s"
                                 .formatted(least, most));
             }
         }
         return change;
     }
 
-    /// @return the refusal of one topic setting, as a sentence
+    /// Returns the error message for an invalid topic setting, or empty if it is valid.
     public static Optional<String> checkTopic(String name, String value) {
         return unknownTopicSetting(name)
                 .or(() -> check(SettingTable.topic(name).orElseThrow().setting(), value));

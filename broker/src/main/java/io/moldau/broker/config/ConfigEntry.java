@@ -5,10 +5,10 @@ import java.util.Optional;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
-/// One line of what DescribeConfigs tells.
+/// One entry of a DescribeConfigs response.
 ///
-/// @param value empty when it is not set, or must not be shown
-/// @param synonyms from the one in force to the last fallback
+/// @param value empty if the setting is not set or is sensitive
+/// @param synonyms in order of precedence, starting with the effective one
 public record ConfigEntry(
         String name,
         Optional<String> value,
@@ -19,6 +19,6 @@ public record ConfigEntry(
         boolean readOnly,
         boolean sensitive) {
 
-    /// A place where the value could come from.
+    /// A setting name and source from which the value can come.
     public record Synonym(String name, Optional<String> value, ConfigSource source) {}
 }

@@ -40,14 +40,14 @@ public final class ConfigProviders {
     private final Map<String, String> environment;
     private final List<String> names;
 
-    /// @param settings those that declare the providers, and `plugin.path`
+    /// @param settings must include the provider declarations and `plugin.path`
     public ConfigProviders(Map<String, String> settings, Map<String, String> environment) {
         this.settings = Map.copyOf(settings);
         this.environment = Map.copyOf(environment);
         this.names = DeclaredListeners.items(settings.getOrDefault(NAMES, ""));
     }
 
-    /// Whether `key` declares or configures a provider.
+    /// Returns true if `key` declares or configures a provider.
     public static boolean configures(String key) {
         return key.equals(NAMES) || key.startsWith(PREFIX);
     }
@@ -75,12 +75,12 @@ public final class ConfigProviders {
         });
     }
 
-    /// Whether `text` has a placeholder of a declared provider.
+    /// Returns true if `text` has a placeholder of a declared provider.
     boolean resolves(String text) {
         return placeholders(text).results().anyMatch(found -> names.contains(found.group(1)));
     }
 
-    /// The first provider that `text` refers to and that is not declared.
+    /// Returns the first undeclared provider that `text` refers to.
     Optional<String> undeclaredIn(String text) {
         return placeholders(text)
                 .results()

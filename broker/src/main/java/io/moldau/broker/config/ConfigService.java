@@ -13,12 +13,11 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The settings in force at this moment: what the node was started with, as far as it is the node's
-/// own affair ([CommonSettings]), and over it what the cluster has changed since. Any thread may
-/// ask.
+/// Provides the current effective config: the static config, with [CommonSettings] resolved across
+/// the cluster, and the dynamic configs on top of it. Any thread may read it.
 ///
-/// To be told of each image before those who act on it, so that whoever opens a log because of an
-/// image finds that image's settings.
+/// It must receive each image before the listeners that act on it, so that a log that is opened
+/// because of an image gets that image's settings.
 public final class ConfigService implements ImageListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConfigService.class);
 
@@ -31,27 +30,27 @@ public final class ConfigService implements ImageListener {
     private volatile boolean toldOpen;
     private volatile boolean tells;
 
-    /// @param startedWith with the node id that the cluster knows
+    /// @param startedWith the static config, with the node id that the cluster knows
     public ConfigService(BrokerConfig startedWith) {
         this.startedWith = startedWith;
         current = startedWith;
         image = ClusterImage.empty();
     }
 
-    /// Takes over the image that the node starts with; tells no listener.
+    /// Applies the initial image without notifying listeners.
     public void start(ClusterImage first) {
         image = first;
         current = startedWith.in(first, startedWith);
     }
 
-    /// Registers who is told, on the thread that applies metadata, of every change of the broker's
-    /// own settings. A topic's settings may follow from them.
+    /// Registers a listener for changes of the broker config, which may also change the defaults of
+    /// topics. It runs on the thread that applies metadata.
     public void onBrokerConfigChanged(Consumer<BrokerConfig> listener) {
         brokerListeners.add(listener);
     }
 
-    /// Registers who is told, on the thread that applies metadata, which topic's own settings
-    /// changed.
+    /// Registers a listener that receives the name of each topic whose overrides changed. It runs
+    /// on the thread that applies metadata.
     public void onTopicConfigChanged(Consumer<String> listener) {
         topicListeners.add(listener);
     }
@@ -77,20 +76,21 @@ public final class ConfigService implements ImageListener {
         }
     }
 
-    /// Only who is there counts: what each was started with is among its settings.
-    @SuppressWarnings("ReferenceEquality") // What no command changed is shared, not copied.
+    /// Compares only the node ids. A change of a node's reported static config arrives as a config
+    /// change.
+    @SuppressWarnings("ReferenceEquality") // Images share the parts that no command changed.
     private static boolean nodesDiffer(ClusterImage before, ClusterImage after) {
         return before.nodes() != after.nodes()
                 && !before.nodes().keySet().equals(after.nodes().keySet());
     }
 
-    /// What the first node of a cluster writes down for all, before anybody is served.
+    /// Returns the command that the first node of a cluster commits before it serves clients.
     public AlterConfigs founding() {
         return CommonSettings.founding(startedWith);
     }
 
-    /// What this node, once it is registered, has to tell the cluster of its settings. From now on
-    /// the log says where something else holds than the node was started with.
+    /// Returns the commands with which this node reports its static config once it is registered.
+    /// Also enables the warnings about static values that the cluster overrides.
     public List<AlterConfigs> reports() {
         tells = true;
         tellOverruled();
@@ -109,7 +109,7 @@ public final class ConfigService implements ImageListener {
                 LOGGER.atWarn()
                         .addKeyValue("here", own)
                         .addKeyValue("cluster", holding)
-                        .log("the cluster's value holds, not the one this node was started with");
+                        .log("static setting overridden by the cluster's value");
             }
         });
         toldOverruled = overruled;
@@ -126,29 +126,28 @@ public final class ConfigService implements ImageListener {
             LOGGER.atWarn()
                     .addKeyValue("others", guarded)
                     .log(
-                            "everybody may do everything on this node, while others ask their access"
-                                    + " rules: start it with authorizer.class.name too");
+                            "this node allows all requests while other nodes enforce ACLs; set authorizer.class.name on this node too");
         }
         toldOpen = !guarded.isEmpty();
     }
 
-    /// The broker's settings in force.
+    /// Returns the effective broker config.
     public BrokerConfig current() {
         return current;
     }
 
-    /// What a topic sets for itself; empty for a topic that does not exist.
+    /// Returns a topic's overrides; empty if the topic does not exist.
     public Map<String, String> overridesOf(String topic) {
         return image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
     }
 
-    /// How many replicas of a topic must be in sync before `acks=all` is accepted: the number by
-    /// which leaders are elected.
+    /// Returns the number of in-sync replicas that `acks=all` requires for a topic. Leader
+    /// elections use the same value.
     public int minInsyncReplicas(String topic) {
         return PartitionRules.of(topic, image).minIsr();
     }
 
-    /// What the logs of a topic follow.
+    /// Returns the effective log config of a topic.
     public LogConfig logConfig(String topic) {
         return current.topic(overridesOf(topic));
     }

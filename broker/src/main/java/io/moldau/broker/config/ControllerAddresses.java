@@ -24,7 +24,7 @@ record ControllerAddresses(
             Pattern.compile("localhost|127\\.\\d+\\.\\d+\\.\\d+|::1", Pattern.CASE_INSENSITIVE);
 
     /// @return empty if neither setting is set
-    /// @throws InvalidSettingException an entry is malformed
+    /// @throws InvalidSettingException if an entry is malformed
     static Optional<ControllerAddresses> of(BrokerConfig config) {
         var voters = voters(config.getList(VOTERS));
         if (!voters.isEmpty()) {
@@ -72,10 +72,10 @@ record ControllerAddresses(
 
     private static InvalidSettingException malformed(String setting, String entry, String form) {
         return new InvalidSettingException(
-                "%s cannot hold '%s'; write each entry as %s.".formatted(setting, entry, form));
+                "%s has the invalid entry '%s'; write each entry as %s.".formatted(setting, entry, form));
     }
 
-    /// The entry for this node, if the settings alone identify it. No name is resolved.
+    /// Returns the entry for this node, if the settings alone identify it. No name is resolved.
     Optional<HostPort> own(BrokerConfig config) {
         if (config.role() == NodeRole.BROKER) {
             return Optional.empty();
@@ -89,7 +89,7 @@ record ControllerAddresses(
                 .findFirst();
     }
 
-    /// Whether this node is the only controller that is named.
+    /// Returns true if this node is the only listed controller.
     boolean namesOnlySelf(BrokerConfig config) {
         return addresses.size() == 1 && voters.size() <= 1 && own(config).isPresent();
     }
@@ -101,7 +101,7 @@ record ControllerAddresses(
         if (address.host().equalsIgnoreCase(listener.host()) || advertises(listener, address)) {
             return true;
         }
-        return Listeners.isEverywhere(listener.host())
+        return HostPort.isWildcard(listener.host())
                 && (isLocalOnly(address.host())
                         || config.listeners().stream()
                                 .anyMatch(other -> advertises(other, address)));
@@ -113,8 +113,8 @@ record ControllerAddresses(
                 .isPresent();
     }
 
-    /// Whether `host` means the local machine wherever it is used.
+    /// Returns true if `host` always refers to the local machine.
     static boolean isLocalOnly(String host) {
-        return Listeners.isEverywhere(host) || LOOPBACK.matcher(host).matches();
+        return HostPort.isWildcard(host) || LOOPBACK.matcher(host).matches();
     }
 }

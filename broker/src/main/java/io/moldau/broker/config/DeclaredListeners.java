@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 record DeclaredListeners(Map<String, String> protocols) {
     private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
 
-    /// @param settings returns the text of a setting, or an empty text
+    /// @param settings returns the value of a setting, or an empty string
     static DeclaredListeners in(UnaryOperator<String> settings) {
         Map<String, String> mapped = new LinkedHashMap<>();
         for (String pair : items(settings.apply("listener.security.protocol.map"))) {

@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
-/// What DescribeConfigs tells of brokers and topics, sorted by name.
+/// Builds the DescribeConfigs entries of brokers and topics, sorted by name.
 final class Describe {
     private Describe() {}
 
-    /// Bounds that are there only while somebody sets them.
+    /// The replication throttles, which are listed only while they are set.
     private static final Set<String> WHEN_SET =
             Set.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
 
@@ -35,7 +35,8 @@ final class Describe {
                 .toList();
     }
 
-    /// Settings that are not ours. Nobody knows which of them are secrets, so none is shown.
+    /// Describes the settings that Moldau does not define. Any of them may be a secret, so no value
+    /// is shown.
     private static Stream<ConfigEntry> foreign(Layers layers) {
         return layers.names().stream()
                 .filter(name ->
@@ -64,7 +65,8 @@ final class Describe {
                 setting.updateMode() == UpdateMode.READ_ONLY);
     }
 
-    /// Only what was changed for every node, since the nodes' own settings may differ.
+    /// Describes only the dynamic cluster-wide defaults, because the other sources may differ
+    /// between nodes.
     static List<ConfigEntry> clusterDefault(Map<String, String> changed) {
         var own =
                 Stream.concat(
@@ -86,7 +88,7 @@ final class Describe {
         return entry(setting, value, List.of(synonym), false);
     }
 
-    /// A topic without settings of its own.
+    /// Describes a topic without overrides.
     static List<ConfigEntry> plainTopic(Layers layers) {
         return SettingTable.topic().stream()
                 .map(topic -> topic(topic, layers, Optional.empty()))
@@ -94,7 +96,9 @@ final class Describe {
                 .toList();
     }
 
-    /// @param plain what [#plainTopic] gave for these layers
+    /// Describes a topic with the given overrides.
+    ///
+    /// @param plain the result of [#plainTopic] for the same layers
     static List<ConfigEntry> topic(
             List<ConfigEntry> plain, Layers layers, Map<String, String> overrides) {
         return overrides.isEmpty()
@@ -119,7 +123,7 @@ final class Describe {
         if (!topic.synonyms().isEmpty()) {
             synonyms.addAll(layers.synonyms(topic.synonymNames()));
         }
-        String value = own.orElseGet(() -> topic.fallback(layers));
+        String value = own.orElseGet(() -> topic.fallback(layers::value));
         return entry(topic.setting(), Optional.of(value), synonyms, false);
     }
 

@@ -6,49 +6,34 @@ import static io.moldau.broker.config.Setting.ofLong;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// What is kept free on the disks, and how they are read through.
+/// Defines the settings for free disk space, background scrubbing and log recovery.
 final class DiskSettings {
     static final List<Setting> ALL =
             List.of(
                     ofLong(
                                     "disk.min.free.bytes",
                                     -1,
-                                    "Below so many free bytes on the disk of a data directory"
-                                            + " producers are refused there, with an error that"
-                                            + " they retry; below half of it replicas are, too."
-                                            + " Reading, deleting and committing go on, and so do"
-                                            + " the others once a quarter more is free. -1 is a"
-                                            + " twentieth of the disk, at most 1 GiB; 0 refuses"
-                                            + " nobody before the disk does.")
+                                    "The free space on the disk of a data directory below which produce requests for its partitions are rejected with a retriable error. Below half of this value, replication to the directory stops too. Fetches, deletions and offset commits continue. Producers are accepted again at 125% of this value. -1 means 5% of the disk, at most 1 GiB; 0 disables the check.")
                             .allowing(Range.atLeast(-1)),
                     ofLong(
                                     "disk.reserve.bytes",
                                     -1,
-                                    "Size of the file .reserve in each data directory, which is"
-                                            + " given up when other programs have filled the disk,"
-                                            + " so that the metadata can still be written and"
-                                            + " records deleted. -1 is a fiftieth of the disk,"
-                                            + " 4 to 16 MiB; 0 is none.")
+                                    "The size of the .reserve file in each data directory. The node releases it when other programs fill the disk, so that it can still write metadata and delete records. -1 means 2% of the disk, between 4 and 16 MiB; 0 disables the reserve.")
                             .allowing(Range.atLeast(-1)),
                     ofLong(
                                     "log.scrub.interval.ms",
                                     604_800_000,
-                                    "How long after all closed segments were read and their"
-                                            + " checksums compared, in the background, they are"
-                                            + " read again. A minute after the start the scrub"
-                                            + " goes on where it was. What is damaged is fetched"
-                                            + " from other replicas. -1 is never.")
+                                    "The pause between two scrubs. A scrub reads all closed segments in the background and verifies their checksums; corrupt records are fetched again from other replicas. An interrupted scrub resumes one minute after startup. -1 disables scrubbing.")
                             .allowing(Range.atLeast(-1)),
                     ofLong(
                                     "log.scrub.bytes.per.second",
                                     4 << 20,
-                                    "How much of them is read in a second, at most.")
+                                    "The limit on the bytes per second that a scrub reads.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "num.recovery.threads.per.data.dir",
                                     2,
-                                    "How many logs of a data directory are recovered at once after"
-                                            + " an unclean stop; from the next start on.")
+                                    "The number of logs per data directory that are recovered concurrently after an unclean shutdown. A change takes effect at the next startup.")
                             .allowing(Range.atLeast(1))
                             .clusterWide());
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Resolves the placeholders in the settings that were changed for this node while it runs.
+/// Resolves the config provider placeholders in this node's dynamic config.
 ///
 /// Only passwords are resolved. DescribeConfigs returns every other value, so a client that may
 /// alter configs could otherwise read any file or variable of the node.
@@ -27,7 +27,7 @@ final class DynamicSecrets {
         this.providers = providers;
     }
 
-    /// Resolves a change that a client asks for. May block.
+    /// Resolves a change that a client requests. May block.
     ///
     /// @throws InvalidSettingException if a placeholder cannot be resolved, or is not in a password
     Map<String, String> validate(Map<String, String> written) {
@@ -43,10 +43,10 @@ final class DynamicSecrets {
         return resolved.values();
     }
 
-    /// Resolves the settings that the metadata has for this node.
+    /// Resolves this node's dynamic config from the metadata.
     ///
     /// @return the previous values if a placeholder in a later change cannot be resolved
-    /// @throws InvalidSettingException if one cannot be resolved at the start
+    /// @throws InvalidSettingException if one cannot be resolved at startup
     Map<String, String> apply(Map<String, String> written) {
         var previous = applied;
         if (previous != null && previous.written().equals(written)) {

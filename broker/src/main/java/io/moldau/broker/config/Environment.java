@@ -36,7 +36,8 @@ final class Environment {
     private static final Pattern MAY_BE_EMPTY =
             Pattern.compile(".*ssl\\.endpoint\\.identification\\.algorithm|log\\.cleanup\\.policy");
 
-    /// What Kubernetes sets in every pod of a namespace with a service called `kafka` or `kafka-*`.
+    /// The variables that Kubernetes sets in every pod of a namespace with a service called `kafka`
+    /// or `kafka-*`.
     private static final Pattern SERVICE_LINK =
             Pattern.compile(
                     "KAFKA_(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_\\d+_(TCP|UDP)(_.*)?)");
@@ -77,7 +78,7 @@ final class Environment {
         SCRIPT_VARIABLES.put(Pattern.compile(PREFIX + "(" + names + ")"), effect);
     }
 
-    /// The settings alone, without those that the images derive from other variables.
+    /// Returns only the settings, without those that the images derive from other variables.
     static Map<String, String> settings(Map<String, String> environment) {
         var given = new GivenSettings(Set.of());
         read(environment, given);
@@ -97,7 +98,7 @@ final class Environment {
         }
     }
 
-    /// A variable of a higher rank wins.
+    /// Returns the precedence of a variable; a higher rank wins.
     private static int rank(String variable) {
         if (variable.startsWith(OWN_PREFIX)) {
             return variable.equals(JOIN) ? 2 : 3;
@@ -178,7 +179,7 @@ final class Environment {
         return SettingTable.broker(name).isPresent();
     }
 
-    /// `LOG_RETENTION_MS` is `log.retention.ms`.
+    /// Converts a variable name to a setting name: `LOG_RETENTION_MS` becomes `log.retention.ms`.
     static String name(String variable) {
         return variable.toLowerCase(Locale.ROOT)
                 .replace("___", "-")

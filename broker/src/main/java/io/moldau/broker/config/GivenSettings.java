@@ -14,6 +14,8 @@ final class GivenSettings {
     static final String IGNORED = "ignored.settings";
     static final String ENVIRONMENT = "the environment";
 
+    /// A value and where it was set.
+    ///
     /// @param source the settings file, `--override`, or the name of an environment variable
     record Given(String text, String source) {}
 
@@ -67,12 +69,12 @@ final class GivenSettings {
         return Optional.ofNullable(settings.get(name));
     }
 
-    /// The text of a setting, or an empty text if it is not set.
+    /// Returns the value of a setting, or an empty string if it is not set.
     String text(String name) {
         return find(name).map(Given::text).orElse("");
     }
 
-    /// A copy of all texts, sorted by name.
+    /// Returns a copy of all values, sorted by name.
     Map<String, String> texts() {
         Map<String, String> texts = new LinkedHashMap<>();
         settings.forEach((name, given) -> texts.put(name, given.text()));

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/// How far a group of KIP-848 may go with settings of its own: as far as the brokers' limits let
-/// it. What holds for all groups is allowed to each, be it beyond them.
+/// Checks the overrides of a consumer group (KIP-848) against the broker's minimum and maximum
+/// settings. The broker's own default is always allowed, even if it is outside these bounds.
 final class GroupLimits {
     private static final String OF_CONSUMERS = "consumer.";
 
@@ -16,7 +16,9 @@ final class GroupLimits {
         this.broker = broker;
     }
 
-    /// @param after the group's settings after these steps
+    /// Returns a rejection for the first changed setting that is out of bounds.
+    ///
+    /// @param after the group's overrides after `steps`
     Optional<ConfigChange> refusal(List<ConfigChange.Step> steps, Map<String, String> after) {
         return steps.stream()
                 .map(ConfigChange.Step::name)
@@ -35,7 +37,7 @@ final class GroupLimits {
             return refused("%s is less than %s".formatted(name, least), broker.getInt(least));
         }
         return value > broker.getInt(most)
-                ? refused("%s is more than %s".formatted(name, most), broker.getInt(most))
+                ? refused("%s is greater than %s".formatted(name, most), broker.getInt(most))
                 : Optional.empty();
     }
 

@@ -8,52 +8,47 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Consumer groups, committed offsets, and producers' ids.
+/// Defines the broker settings for groups, committed offsets and producer id expiration.
 final class GroupSettings {
     static final List<Setting> ALL =
             List.of(
                     ofInt(
                             "group.min.session.timeout.ms",
                             6000,
-                            "The shortest session timeout that a group member may ask for."),
+                            "The shortest session timeout that a group member with the classic protocol may request."),
                     ofInt(
                             "group.max.session.timeout.ms",
                             1_800_000,
-                            "The longest session timeout that a group member may ask for."),
+                            "The longest session timeout that a group member with the classic protocol may request."),
                     ofInt(
                             "group.initial.rebalance.delay.ms",
                             3000,
-                            "How long an empty group waits for more members before its first"
-                                    + " rebalance."),
+                            "How long the first rebalance of an empty classic group waits for more members to join."),
                     ofInt(
                                     "group.max.size",
                                     Integer.MAX_VALUE,
-                                    "How many members one group may have.")
+                                    "The maximum number of members in a classic group.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "group.consumer.session.timeout.ms",
                                     45_000,
-                                    "A member of the consumer protocol (KIP-848) that is silent for"
-                                            + " so long is taken for dead, where its group says"
-                                            + " nothing else.")
+                                    "A member of a consumer group (KIP-848) is removed if it sends no heartbeat for this long. A group can override it with consumer.session.timeout.ms.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "group.consumer.heartbeat.interval.ms",
                                     5_000,
-                                    "How often such members are told to report, where their group"
-                                            + " says nothing else.")
+                                    "The interval at which members of a consumer group must send heartbeats. A group can override it with consumer.heartbeat.interval.ms.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "group.consumer.assignment.interval.ms",
                                     1_000,
-                                    "The least time between two assignments of such a group, where"
-                                            + " it says nothing else.")
+                                    "The minimum time between two computations of a consumer group's target assignment. A group can override it with consumer.assignment.interval.ms.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "group.consumer.max.size",
                                     Integer.MAX_VALUE,
-                                    "How many members one such group may have.")
+                                    "The maximum number of members in a consumer group.")
                             .allowing(Range.atLeast(1)),
                     limit("min", "session.timeout.ms", 45_000, 1),
                     limit("max", "session.timeout.ms", 60_000, 1),
@@ -65,8 +60,7 @@ final class GroupSettings {
                                     "group.consumer.assignors",
                                     ConfigDef.Type.LIST,
                                     "uniform,range",
-                                    "The assignors that members of a consumer group can select: uniform and range, by name or by"
-                                            + " Kafka's class name. The first is the default. Any other class stops the start.")
+                                    "The assignors that members of a consumer group can select: uniform and range, by name or by Kafka's class name. The first is the default. With any other class, the node does not start.")
                             .allowing(GroupValidators.ASSIGNORS),
                     ofType(
                                     "group.coordinator.rebalance.protocols",
@@ -79,63 +73,57 @@ final class GroupSettings {
                                     "group.consumer.migration.policy",
                                     ConfigDef.Type.STRING,
                                     "bidirectional",
-                                    "Whether a group with members may change its protocol when the"
-                                            + " first one of the consumer protocol joins (upgrade)"
-                                            + " and when the last one leaves (downgrade).")
+                                    "Whether a non-empty classic group may become a consumer group when the first member with the consumer protocol joins (upgrade), and a classic group again when the last such member leaves (downgrade).")
                             .allowing(
                                     ConfigDef.CaseInsensitiveValidString.in(
                                             "disabled", "upgrade", "downgrade", "bidirectional")),
                     ofInt(
                             "offset.metadata.max.bytes",
                             4096,
-                            "The longest note that a client may commit beside an offset."),
+                            "The maximum size of the metadata string that a client may commit with an offset."),
                     ofInt(
                                     "offsets.retention.minutes",
                                     10080,
-                                    "How long committed offsets outlive their group's last member"
-                                            + " or, without members, their commit.")
+                                    "How long committed offsets are retained after their group becomes empty. With manual assignment, and for topics that no member subscribes to, the period starts at the commit.")
                             .allowing(Range.atLeast(1)),
                     ofLong(
                                     "offsets.retention.check.interval.ms",
                                     600_000,
-                                    "How often expired offsets are looked for.")
+                                    "The interval between checks for expired offsets.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "offsets.topic.num.partitions",
                                     50,
-                                    "How many partitions __consumer_offsets shows; the offsets"
-                                            + " themselves live in the metadata quorum.")
+                                    "The number of partitions of __consumer_offsets, whose leaders coordinate the groups. The offsets themselves are stored in the metadata quorum.")
                             .allowing(Range.atLeast(1)),
                     ofType(
                                     "offsets.topic.replication.factor",
                                     ConfigDef.Type.SHORT,
                                     3,
-                                    "The replication factor of __consumer_offsets, capped by the"
-                                            + " nodes that are there.")
+                                    "The replication factor of __consumer_offsets, capped by the number of brokers.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "offsets.topic.segment.bytes",
                                     104857600,
-                                    "segment.bytes of __consumer_offsets.")
+                                    "The segment.bytes of __consumer_offsets.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "producer.id.expiration.ms",
                                     86_400_000,
-                                    "How long a partition remembers an idle producer, to find its"
-                                            + " duplicates.")
+                                    "How long a partition keeps the state of an idle producer, which it needs to detect duplicate batches.")
                             .allowing(Range.atLeast(1))
                             .clusterWide());
 
     private GroupSettings() {}
 
-    /// See [GroupLimits].
+    /// Defines a bound on a group's override of `name`, which `GroupLimits` enforces.
     ///
     /// @param which `min` or `max`
     private static Setting limit(String which, String name, int value, int least) {
         return ofInt(
                         "group.consumer.%s.%s".formatted(which, name),
                         value,
-                        "The %s consumer.%s that one such group may have of its own."
+                        "The %s consumer.%s that a consumer group may set as an override."
                                 .formatted(which.equals("min") ? "shortest" : "longest", name))
                 .allowing(Range.atLeast(least));
     }

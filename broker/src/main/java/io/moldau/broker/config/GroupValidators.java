@@ -16,7 +16,7 @@ final class GroupValidators {
     private static final Set<String> KNOWN_PROTOCOLS =
             Set.of("classic", "consumer", "share", "streams");
 
-    /// Has no description of its values, as in Kafka.
+    /// As in Kafka, this validator has no description of its valid values.
     static final ConfigDef.Validator ASSIGNORS =
             ConfigDef.LambdaValidator.with(GroupValidators::validateAssignors, () -> "");
 

@@ -1,11 +1,16 @@
 package io.moldau.broker.config;
 
-/// An address as it is written in settings.
+/// A host and port as written in a setting.
 ///
-/// @param host name or address without brackets; empty means every interface
-/// @param port 0 lets the system choose
+/// @param host a name or an address without brackets; empty means all interfaces
+/// @param port 0 selects an ephemeral port
 public record HostPort(String host, int port) {
-    /// As in a URI: an IPv6 address gets its brackets back.
+    /// Returns true if `host` means all interfaces.
+    static boolean isWildcard(String host) {
+        return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
+    }
+
+    /// Formats the address as in a URI, with brackets around an IPv6 address.
     @Override
     public String toString() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;

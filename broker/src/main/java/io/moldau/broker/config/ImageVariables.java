@@ -52,13 +52,14 @@ final class ImageVariables {
         return hasBitnamiPrefix;
     }
 
-    /// Whether a variable that matches `names` is set. This does not count as a use.
+    /// Returns true if a variable that matches the pattern `names` is set. This does not count as a
+    /// use.
     boolean has(String names) {
         return values.entrySet().stream()
                 .anyMatch(entry -> entry.getKey().matches(names) && !entry.getValue().isBlank());
     }
 
-    /// The value of a variable, or the content of the file that `NAME_FILE` names.
+    /// Returns the value of a variable, or the content of the file that `NAME_FILE` names.
     ///
     /// @throws InvalidSettingException if that file cannot be read
     Optional<String> get(String variable) {
@@ -73,9 +74,9 @@ final class ImageVariables {
         return value.map(text -> Environment.decoded(variable, text.strip()));
     }
 
-    /// The text of a file, without the line break at its end.
+    /// Returns the text of a file, without the line break at its end.
     ///
-    /// @param variable the variable that leads to the file, for the error message
+    /// @param variable the variable that refers to the file, for the error message
     static String content(String variable, Path file) {
         try (var reader = TextFile.lines(file)) {
             StringBuilder text = new StringBuilder();
@@ -107,6 +108,6 @@ final class ImageVariables {
             return SettingEffect.refused("is not a known TLS variable: set Kafka's ssl.* settings");
         }
         return SettingEffect.ignored(
-                "has no effect: no listener needs it, or a setting takes its place");
+                "has no effect: no listener needs it, or a setting overrides it");
     }
 }

@@ -1,7 +1,7 @@
 package io.moldau.broker.config;
 
-/// The operator's settings cannot be followed. The message is one sentence that names the setting,
-/// its value and what is allowed; it is meant to be printed alone.
+/// Thrown if the configuration is invalid or cannot be applied. The message names the setting, its
+/// value and the valid values, and is meant to be printed without a stack trace.
 public final class InvalidSettingException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// The broker settings of Kafka that this broker does not apply: those that are harmless to ignore,
-/// each with the reason, and those that stop the start when they are turned on.
+/// The Kafka broker settings that this broker does not apply: those that are harmless to ignore,
+/// each with the reason, and those that stop the startup if they are enabled.
 ///
-/// A key that gets an effect moves from here into one of the `*Settings` lists.
+/// A setting that gets an effect moves from here into one of the `*Settings` lists.
 final class KafkaKeys {
     private static final Pattern BLANK = Pattern.compile("\\s+");
     private static final String WILDCARD = "*";
@@ -121,7 +121,7 @@ final class KafkaKeys {
                 "transaction.two.phase.commit.enable");
         ignore(
                 "has no effect: its default always applies",
-                "max.request.partition.size.limit transaction.partition.verification.enable");
+                "transaction.partition.verification.enable");
     }
 
     /// Settings that protect data or access and are not supported. Each is refused unless it is
@@ -148,7 +148,8 @@ final class KafkaKeys {
                 "is not supported: the metadata in ZooKeeper would not be migrated");
     }
 
-    /// Kafka changes these while it runs. Scripts do so, and ignoring the change loses nothing.
+    /// Kafka allows dynamic changes of these. Scripts rely on that, and ignoring the change is
+    /// harmless.
     private static final Set<String> CHANGEABLE =
             Set.of(
                     "background.threads",
@@ -168,7 +169,7 @@ final class KafkaKeys {
         BLANK.splitAsStream(names.strip()).forEach(name -> IGNORED.put(name, reason));
     }
 
-    /// The effect of a Kafka setting that is not applied; empty for any other key.
+    /// Returns the effect of a Kafka setting that is not applied; empty for any other key.
     static Optional<SettingEffect> effect(String key, String value) {
         if (SettingTable.broker(key).isPresent()) {
             return Optional.empty();
@@ -196,14 +197,14 @@ final class KafkaKeys {
         return effect(key, "").isPresent();
     }
 
-    /// Why a running broker rejects a change of `key`; empty if the change is stored.
+    /// Returns the reason why a dynamic change of `key` is rejected; empty if the change is stored.
     static Optional<String> dynamicChangeRejection(String key) {
         return CHANGEABLE.contains(key)
                 ? Optional.empty()
                 : effect(key, "true").flatMap(effect -> effect.message(key));
     }
 
-    /// The ignored names and prefixes, by reason.
+    /// Returns the ignored names and prefixes, grouped by reason.
     static Map<String, Set<String>> ignoredByReason() {
         Map<String, Set<String>> byReason = new LinkedHashMap<>();
         IGNORED.forEach(
@@ -211,7 +212,7 @@ final class KafkaKeys {
         return byReason;
     }
 
-    /// The refused names with their reasons.
+    /// Returns the refused names with their reasons.
     static Map<String, String> refused() {
         return new LinkedHashMap<>(REFUSED);
     }

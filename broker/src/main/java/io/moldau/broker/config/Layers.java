@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.jspecify.annotations.Nullable;
 
-/// A broker's settings as texts, in the layers that they came from, uppermost first.
+/// The unparsed settings of a broker by source, in order of precedence.
 ///
-/// @param own changed while running, for this node
-/// @param clusterDefault changed while running, for every node
-/// @param startedWith file, environment and `--override`
+/// @param own the dynamic config of this node
+/// @param clusterDefault the dynamic cluster-wide defaults
+/// @param startedWith the static config: file, environment and `--override`
 record Layers(
         Map<String, String> own,
         Map<String, String> clusterDefault,
@@ -29,7 +29,7 @@ record Layers(
                 new Layer(ConfigSource.STATIC_BROKER_CONFIG, startedWith));
     }
 
-    /// All that somebody set, somewhere.
+    /// Returns the names that are set in any layer.
     Set<String> names() {
         Set<String> names = new TreeSet<>(startedWith.keySet());
         names.addAll(clusterDefault.keySet());
@@ -37,7 +37,7 @@ record Layers(
         return names;
     }
 
-    /// What somebody set last, as it was written; null for what nobody has set.
+    /// Returns the unparsed value from the first layer that sets `name`, or null if none does.
     @Nullable String text(String name) {
         return changeable().stream()
                 .map(layer -> layer.settings().get(name))
@@ -46,8 +46,9 @@ record Layers(
                 .orElse(null);
     }
 
-    /// The typed value in force; empty for a setting that is not set. A changed value that cannot
-    /// be read, such as one of a newer version, leaves the layer below in force.
+    /// Returns the effective typed value; empty if the setting is not set and has no default. An
+    /// invalid dynamic value, such as one that a newer version wrote, is skipped in favor of the
+    /// next layer.
     Optional<Object> value(Setting setting) {
         Stream<Map<String, String>> asked =
                 setting.updateMode() == UpdateMode.READ_ONLY
@@ -58,10 +59,11 @@ record Layers(
                 .or(setting::typedDefault);
     }
 
-    /// Every place where the first of `names` could take its value from.
+    /// Returns every source from which the first of `names` could take its value.
     ///
-    /// As in Kafka the list is by layer, then by name, and begins where the first name does: while
-    /// `log.retention.ms` is nowhere set, `log.retention.hours` is not named as its synonym.
+    /// As in Kafka, the list is ordered by layer and then by name, and starts at the first
+    /// occurrence of the first name: if `log.retention.ms` is not set anywhere,
+    /// `log.retention.hours` is not listed as its synonym.
     List<ConfigEntry.Synonym> synonyms(List<String> names) {
         Stream<ConfigEntry.Synonym> given =
                 changeable().stream()

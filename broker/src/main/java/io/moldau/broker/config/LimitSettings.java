@@ -6,132 +6,117 @@ import static io.moldau.broker.config.Setting.ofLong;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Limits on the size of requests and on the state that clients can create. Kafka has none of these
-/// settings.
+/// Defines the limits on the size of requests and on the state that clients can create. Kafka has
+/// none of these settings.
 final class LimitSettings {
     static final List<Setting> ALL =
             List.of(
                     ofInt(
                                     "max.request.entries",
                                     200_000,
-                                    "The most array elements and tagged fields in one request, "
-                                            + "nested ones included.")
+                                    "The maximum number of array elements and tagged fields in one request, including nested ones.")
                             .allowing(Range.atLeast(1000)),
                     ofInt(
                                     "max.request.keyed.entries",
                                     12_000,
-                                    "The most elements in the long lists of one request that "
-                                            + "are indexed by key, such as the topics of Produce and "
-                                            + "CreateTopics.")
+                                    "The maximum number of elements in the long lists of one request that are indexed by key, such as the topics of Produce and CreateTopics.")
                             .allowing(Range.atLeast(1000)),
                     ofInt(
                                     "max.request.field.bytes",
                                     32 << 20,
-                                    "The most bytes of strings and byte arrays in one request; "
-                                            + "records do not count.")
+                                    "The maximum total size of the strings and byte arrays in one request, excluding records.")
                             .allowing(Range.atLeast(1 << 20)),
                     ofInt(
                                     "max.request.resources",
                                     10_000,
-                                    "The most topics, ACLs, users, quotas, groups or "
-                                            + "configuration resources that one request may change.")
+                                    "The maximum number of topics, ACLs, users, quotas, groups or configuration resources that one request may change.")
                             .allowing(Range.atLeast(1))
                             .clusterWide(),
                     ofInt(
                                     "auto.create.topics.max.in.flight",
                                     500,
-                                    "The most topics that one node auto-creates at a time; "
-                                            + "further ones are created when clients request them again.")
+                                    "The maximum number of topics that one node auto-creates concurrently; further topics are created when clients request them again.")
                             .allowing(Range.atLeast(1))
                             .clusterWide(),
                     ofInt(
                                     "max.decompressed.batch.bytes",
                                     100 << 20,
-                                    "The largest size of the records of one compressed batch "
-                                            + "after decompression; max.message.bytes applies instead if "
-                                            + "it is larger.")
+                                    "The maximum size of the records of one compressed batch after decompression; max.message.bytes applies instead if it is larger.")
                             .allowing(Range.atLeast(1))
                             .clusterWide(),
-                    ofInt("max.topics", 100_000, "The most topics in the cluster.")
+                    ofInt("max.topics", 100_000, "The maximum number of topics in the cluster.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
-                    ofInt("max.partitions", 500_000, "The most partitions in the cluster.")
+                    ofInt("max.partitions", 500_000, "The maximum number of partitions in the cluster.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.groups",
                                     200_000,
-                                    "The most groups in the cluster, including those that only "
-                                            + "have committed offsets.")
+                                    "The maximum number of groups in the cluster, including those that only have committed offsets.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.group.members.per.node",
                                     200_000,
-                                    "The most members of all groups that one node coordinates.")
+                                    "The maximum total number of members in the groups that one node coordinates.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "max.group.member.bytes.per.node",
                                     -1,
-                                    "The most bytes of metadata and assignments of all classic "
-                                            + "group members that one node coordinates; -1 is a quarter "
-                                            + "of the heap.")
+                                    "The maximum total size of the metadata and assignments of the classic group members that one node coordinates; -1 means a quarter of the heap.")
                             .allowing(Range.atLeast(-1))
                             .clusterWide(),
                     ofInt(
                                     "max.committed.offsets",
                                     10_000_000,
-                                    "The most committed offsets in the cluster, one for each "
-                                            + "group and partition.")
+                                    "The maximum number of committed offsets in the cluster, counting one for each group and partition.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.transactional.ids",
                                     500_000,
-                                    "The most transactional ids in the cluster.")
+                                    "The maximum number of transactional ids in the cluster.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.producer.ids.per.partition",
                                     1_000_000,
-                                    "The most producer ids whose state one partition keeps.")
+                                    "The maximum number of producer ids whose state one partition keeps.")
                             .allowing(Range.atLeast(1))
                             .clusterWide(),
-                    ofInt("max.acls", 500_000, "The most ACLs in the cluster.")
+                    ofInt("max.acls", 500_000, "The maximum number of ACLs in the cluster.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.scram.users",
                                     100_000,
-                                    "The most users with SCRAM credentials in the cluster.")
+                                    "The maximum number of users with SCRAM credentials in the cluster.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.delegation.tokens",
                                     100_000,
-                                    "The most delegation tokens in the cluster.")
+                                    "The maximum number of delegation tokens in the cluster.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.quota.entities",
                                     100_000,
-                                    "The most users, client ids and addresses with quotas in "
-                                            + "the cluster.")
+                                    "The maximum number of users, client ids and addresses with quotas in the cluster.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.config.resources",
                                     100_000,
-                                    "The most groups and client metrics subscriptions with a "
-                                            + "configuration in the cluster.")
+                                    "The maximum number of groups and client metrics subscriptions with a configuration in the cluster.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.incremental.fetch.session.cache.partitions",
                                     1_000_000,
-                                    "The most partitions in all fetch sessions of one node; "
-                                            + "clients beyond them send full requests.")
+                                    "The maximum number of partitions in all fetch sessions of one node. Clients that get no session send full fetch requests.")
                             .allowing(Range.atLeast(0)));
 
     private LimitSettings() {}

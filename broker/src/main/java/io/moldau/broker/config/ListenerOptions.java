@@ -8,22 +8,23 @@ import java.util.stream.Stream;
 
 /// One listener's view of the broker configuration, beyond [BrokerConfig#securityOf].
 public record ListenerOptions(BrokerConfig config, ListenerSpec listener) {
-    /// `listener.name.NAME.`
+    /// Returns `listener.name.NAME.`.
     public String prefix() {
         return ListenerSettings.prefix(listener);
     }
 
-    /// The listener's own `max.connections`, which applies in addition to the broker's.
+    /// Returns the listener's `max.connections` override, which applies in addition to the broker's
+    /// limit.
     public Optional<Integer> maxConnections() {
         return ListenerSettings.intOverride(listener, "max.connections", config.layers());
     }
 
-    /// The listener's own `num.network.threads`.
+    /// Returns the listener's `num.network.threads` override.
     public Optional<Integer> networkThreads() {
         return ListenerSettings.intOverride(listener, "num.network.threads", config.layers());
     }
 
-    /// The settings as text that the node was started with, including the keys of plug-ins.
+    /// Returns the static config as text, including the keys of plug-ins.
     public Map<String, String> staticOriginals() {
         Layers layers = config.layers();
         Map<String, String> originals = new HashMap<>(config.originals());
@@ -33,7 +34,7 @@ public record ListenerOptions(BrokerConfig config, ListenerSpec listener) {
         return originals;
     }
 
-    /// The keys of [#staticOriginals()] that are not prefixed with another listener's name.
+    /// Returns the keys of [#staticOriginals()] that are not prefixed with another listener's name.
     public List<String> staticKeysNotForOtherListeners() {
         List<String> others =
                 Stream.concat(config.listeners().stream(), config.controllerListeners().stream())
@@ -46,8 +47,9 @@ public record ListenerOptions(BrokerConfig config, ListenerSpec listener) {
                 .toList();
     }
 
-    /// What Kafka passes to the `configure` method of a listener's plug-ins: typed values for the
-    /// broker's settings, with the listener's overrides applied, and text for all other keys.
+    /// Returns the map that Kafka passes to the `configure` method of a listener's plug-ins: typed
+    /// values for the broker's settings, with the listener's overrides applied, and text for all
+    /// other keys.
     ///
     /// Only the listener's security settings include dynamic changes. A plug-in's own keys may name
     /// classes, and Kafka does not pass changes of them to the plug-ins of a running listener.

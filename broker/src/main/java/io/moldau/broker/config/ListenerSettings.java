@@ -41,7 +41,8 @@ final class ListenerSettings {
 
     private ListenerSettings() {}
 
-    /// The setting that a listener-prefixed key sets, named `key`; empty if the key has no effect.
+    /// Returns the definition of a listener-prefixed key, named `key`; empty if the key has no
+    /// effect.
     static Optional<Setting> find(String key) {
         int end = key.startsWith(PREFIX) ? key.indexOf('.', PREFIX.length()) : -1;
         if (end <= PREFIX.length() || !key.equals(key.toLowerCase(Locale.ROOT))) {
@@ -55,8 +56,8 @@ final class ListenerSettings {
         return find(key).isPresent();
     }
 
-    /// The typed security settings by Kafka's names, without those that are not set. A setting for
-    /// one mechanism keeps its mechanism prefix.
+    /// Returns the typed security settings by their Kafka names, omitting those that are not set. A
+    /// setting for one mechanism keeps its mechanism prefix.
     ///
     /// @throws InvalidSettingException if a value cannot be parsed
     static Map<String, Object> of(ListenerSpec listener, Layers layers) {
@@ -86,19 +87,20 @@ final class ListenerSettings {
         return PREFIX + listener.name().toLowerCase(Locale.ROOT) + ".";
     }
 
-    /// How many new connections one listener accepts in a second.
+    /// Returns the listener's limit on new connections per second.
     static int connectionRate(ListenerSpec listener, Layers layers) {
         return intOverride(listener, CONNECTION_RATE.name(), layers).orElse(Integer.MAX_VALUE);
     }
 
-    /// The listener's own value of an integer setting; empty if it has none.
+    /// Returns the listener's override of an integer setting; empty if it has none.
     static Optional<Integer> intOverride(ListenerSpec listener, String name, Layers layers) {
         return find(prefix(listener) + name)
                 .flatMap(setting -> value(setting, layers))
                 .map(Integer.class::cast);
     }
 
-    /// What a list for one listener begins with when something is appended to it.
+    /// Returns the list that APPEND or SUBTRACT starts from if a listener-prefixed key has no
+    /// dynamic value.
     static String fallback(String key, Layers layers) {
         String name = key.substring(key.indexOf('.', PREFIX.length()) + 1);
         return find(key)
@@ -108,7 +110,7 @@ final class ListenerSettings {
                 .orElse("");
     }
 
-    /// Whether `name` is a security setting, with or without a mechanism prefix.
+    /// Returns true if `name` is a security setting, with or without a mechanism prefix.
     static boolean isSecurity(String name) {
         return named(name).or(() -> named(name.substring(name.indexOf('.') + 1))).isPresent();
     }
@@ -149,7 +151,7 @@ final class ListenerSettings {
                 : Optional.of(CONNECTION_RATE).filter(rate -> rate.name().equals(name));
     }
 
-    /// The value that is set; a listener has no defaults of its own.
+    /// Returns the configured value of a listener-prefixed setting. Such a setting has no default.
     private static Optional<Object> value(Setting own, Layers layers) {
         boolean fixed = own.updateMode() == UpdateMode.READ_ONLY;
         String text = fixed ? layers.startedWith().get(own.name()) : layers.text(own.name());

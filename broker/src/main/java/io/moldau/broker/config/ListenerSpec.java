@@ -3,13 +3,14 @@ package io.moldau.broker.config;
 import java.util.Optional;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/// One listener: where it binds, and what clients that come in on it are told.
+/// One listener's name, security protocol, bind address and advertised address.
 ///
-/// @param name in capitals, as Kafka knows it
-/// @param host empty for every interface
-/// @param port 0 lets the system choose
-/// @param advertised empty when `advertised.listeners` does not name this listener; clients are
-///   then told the bound address, or the address they dialled when that is every interface
+/// @param name in upper case, as in Kafka
+/// @param host empty for all interfaces
+/// @param port 0 selects an ephemeral port
+/// @param advertised empty if `advertised.listeners` has no entry for this listener; it then
+///     advertises its bound address or, if it binds all interfaces, the address that the client
+///     connected to
 public record ListenerSpec(
         String name,
         SecurityProtocol securityProtocol,

@@ -13,14 +13,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/// Reads `listeners`, `advertised.listeners` and `listener.security.protocol.map` together, since
-/// each only means something beside the others.
+/// Parses and validates `listeners`, `advertised.listeners` and `listener.security.protocol.map`,
+/// which depend on each other.
 final class Listeners {
     private static final Pattern ENDPOINT =
             Pattern.compile(
                     "([^:/\\s]+)://(?:\\[([0-9a-fA-F:.%\\w]*)\\]|([^:\\[\\]\\s/]*)):(\\d+)");
 
-    /// One entry of a list of listeners, as it is written.
+    /// One `NAME://host:port` entry of a listener list.
     record Entry(String name, String host, int port) {}
 
     private Listeners() {}
@@ -51,15 +51,14 @@ final class Listeners {
         }
         if (specs.isEmpty()) {
             throw new InvalidSettingException(
-                    "No listener is left for clients: listeners="
+                    "There is no client listener: listeners="
                             + String.join(",", listeners)
-                            + " holds only controller listeners, or none; add one such as"
-                            + " PLAINTEXT://:9092, or set process.roles=controller.");
+                            + " is empty or has only controller listeners; add one such as PLAINTEXT://:9092, or set process.roles=controller.");
         }
         return List.copyOf(specs);
     }
 
-    /// The controller listeners that this node binds, in the order of `controllerNames`.
+    /// Returns the controller listeners that this node binds, in the order of `controllerNames`.
     static List<ListenerSpec> readControllers(
             List<String> listeners,
             List<String> advertised,
@@ -79,7 +78,7 @@ final class Listeners {
                 .toList();
     }
 
-    /// As in Kafka, a controller listener that the map does not name is plaintext.
+    /// As in Kafka, a controller listener that is not in the map uses `PLAINTEXT`.
     static SecurityProtocol controllerProtocol(String listener, String protocolMap) {
         String name = capitals(listener);
         Map<String, SecurityProtocol> protocols = protocols(protocolMap);
@@ -104,13 +103,13 @@ final class Listeners {
                 throw new InvalidSettingException(
                         "listeners names "
                                 + entry.name()
-                                + " twice; each needs a name of its own.");
+                                + " twice; each listener needs a unique name.");
             }
         }
         return byName;
     }
 
-    /// One port cannot be bound twice, unless each binding is to an address of its own.
+    /// Rejects two listeners on the same port, unless they bind different addresses.
     private static void checkPorts(Map<String, Entry> bound) {
         Map<Integer, List<Entry>> byPort = new HashMap<>();
         for (Entry entry : bound.values()) {
@@ -118,13 +117,13 @@ final class Listeners {
             for (Entry other : others) {
                 if (entry.port() != 0 && overlap(entry.host(), other.host())) {
                     throw new InvalidSettingException(
-                            "listeners gives port "
+                            "listeners assigns port "
                                     + entry.port()
                                     + " to both "
                                     + other.name()
                                     + " and "
                                     + entry.name()
-                                    + "; each needs a port of its own.");
+                                    + "; each listener needs its own port.");
                 }
             }
             others.add(entry);
@@ -132,7 +131,7 @@ final class Listeners {
     }
 
     private static boolean overlap(String host, String other) {
-        return isEverywhere(host) || isEverywhere(other) || host.equalsIgnoreCase(other);
+        return HostPort.isWildcard(host) || HostPort.isWildcard(other) || host.equalsIgnoreCase(other);
     }
 
     private static Map<String, Entry> advertisedByName(
@@ -140,12 +139,11 @@ final class Listeners {
         Map<String, Entry> byName = new LinkedHashMap<>();
         for (String text : advertised) {
             Entry entry = parse("advertised.listeners", text);
-            if (isEverywhere(entry.host()) && !entry.host().isEmpty()) {
+            if (HostPort.isWildcard(entry.host()) && !entry.host().isEmpty()) {
                 throw new InvalidSettingException(
                         "advertised.listeners cannot be "
                                 + text
-                                + ": clients need an address that they can reach, not every"
-                                + " interface.");
+                                + ": clients cannot connect to a wildcard address; use a host name or address that they can reach.");
             }
             if (byName.putIfAbsent(entry.name(), entry) != null) {
                 throw new InvalidSettingException(
@@ -155,12 +153,12 @@ final class Listeners {
                 throw new InvalidSettingException(
                         "advertised.listeners names "
                                 + entry.name()
-                                + ", which listeners does not; listeners has "
+                                + ", which is not in listeners; listeners has "
                                 + String.join(", ", bound.keySet())
                                 + ".");
             }
         }
-        // An empty host says nothing that the bound address does not say.
+        // An empty host is equivalent to having no advertised address.
         byName.values().removeIf(entry -> entry.host().isEmpty());
         return byName;
     }
@@ -175,7 +173,7 @@ final class Listeners {
             String protocol = pair.substring(colon + 1).strip();
             if (colon < 1 || !SecurityProtocol.names().contains(capitals(protocol))) {
                 throw new InvalidSettingException(
-                        "listener.security.protocol.map cannot hold "
+                        "listener.security.protocol.map has the invalid entry "
                                 + pair.strip()
                                 + ": an entry is NAME:PROTOCOL, and the protocols are "
                                 + String.join(", ", SecurityProtocol.names())
@@ -221,13 +219,9 @@ final class Listeners {
     private static InvalidSettingException notAnEndpoint(String setting, String text) {
         return new InvalidSettingException(
                 setting
-                        + " cannot hold '"
+                        + " has the invalid entry '"
                         + text
-                        + "': a listener is NAME://host:port, such as PLAINTEXT://:9092.");
-    }
-
-    static boolean isEverywhere(String host) {
-        return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
+                        + "': the format is NAME://host:port, such as PLAINTEXT://:9092.");
     }
 
     private static String capitals(String name) {

@@ -10,53 +10,47 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// The partitions' logs: segments, retention, flushing. Most of them are what a topic falls back
-/// to.
+/// Defines the broker settings for partition logs: segments, retention, flushing and record
+/// validation. Most are the defaults for topic settings.
 final class LogSettings {
     static final List<Setting> SEGMENTS =
             List.of(
                     ofInt(
                                     "log.segment.bytes",
                                     1073741824,
-                                    "A segment that has reached this size is closed and a new one"
-                                            + " begun.")
+                                    "The size at which the active segment is closed and a new segment starts.")
                             .allowing(Range.atLeast(1024 * 1024))
                             .clusterWide(),
                     unset(
                                     "log.roll.ms",
                                     ConfigDef.Type.LONG,
-                                    "A segment this old is closed, by the next record or, if none"
-                                            + " comes, within log.retention.check.interval.ms;"
-                                            + " log.roll.hours if not set.")
+                                    "The age at which the active segment is closed. The log rolls on the next append or, if it is idle, within log.retention.check.interval.ms. If not set, log.roll.hours applies.")
                             .clusterWide(),
-                    ofInt("log.roll.hours", 168, "The same as log.roll.ms, in hours.")
+                    ofInt("log.roll.hours", 168, "The same as log.roll.ms, in hours; it applies if that is not set.")
                             .allowing(Range.atLeast(1)),
                     unset(
                                     "log.roll.jitter.ms",
                                     ConfigDef.Type.LONG,
-                                    "At most so much earlier, by chance, a segment is closed, so"
-                                            + " that not all roll at once; log.roll.jitter.hours if"
-                                            + " not set.")
+                                    "The upper bound of a random time by which a segment is closed earlier, so that partitions do not all roll at once. If not set, log.roll.jitter.hours applies.")
                             .clusterWide(),
-                    ofInt("log.roll.jitter.hours", 0, "The same as log.roll.jitter.ms, in hours.")
+                    ofInt("log.roll.jitter.hours", 0, "The same as log.roll.jitter.ms, in hours; it applies if that is not set.")
                             .allowing(Range.atLeast(0)),
                     ofInt(
                                     "log.index.size.max.bytes",
                                     10485760,
-                                    "The largest offset index of a segment; a full one closes the"
-                                            + " segment.")
+                                    "The maximum size of a segment's offset index. The log rolls to a new segment when the index is full.")
                             .allowing(Range.atLeast(4))
                             .clusterWide(),
                     ofInt(
                                     "log.index.interval.bytes",
                                     4096,
-                                    "About every so many bytes of records get an index entry.")
+                                    "The approximate number of record bytes between two entries of the offset index.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "log.segment.delete.delay.ms",
                                     60_000,
-                                    "How long the files of a deleted segment stay on disk.")
+                                    "How long the files of a deleted segment remain on disk before they are removed.")
                             .allowing(Range.atLeast(0))
                             .clusterWide());
 
@@ -66,33 +60,28 @@ final class LogSettings {
                                     "log.cleanup.policy",
                                     ConfigDef.Type.LIST,
                                     "delete",
-                                    "What becomes of old segments: delete them, compact them by"
-                                            + " key, or both; empty keeps them for ever.")
+                                    "How old records are removed: delete removes whole segments by age or size, and compact keeps the latest record of each key. Both may be listed. If empty, no records are removed.")
                             .allowing(Checks.CLEANUP_POLICY)
                             .clusterWide(),
                     unset(
                                     "log.retention.ms",
                                     ConfigDef.Type.LONG,
-                                    "How long records are kept; -1 keeps them for ever;"
-                                            + " log.retention.minutes if not set.")
+                                    "How long records are retained before their segment is deleted; -1 means no time limit. If not set, log.retention.minutes applies.")
                             .clusterWide(),
                     unset(
                             "log.retention.minutes",
                             ConfigDef.Type.INT,
-                            "The same as log.retention.ms, in minutes; log.retention.hours if not"
-                                    + " set."),
-                    ofInt("log.retention.hours", 168, "The same as log.retention.ms, in hours."),
+                            "The same as log.retention.ms, in minutes. If neither is set, log.retention.hours applies."),
+                    ofInt("log.retention.hours", 168, "The same as log.retention.ms, in hours; it applies if neither that nor log.retention.minutes is set."),
                     ofLong(
                                     "log.retention.bytes",
                                     -1,
-                                    "How large one partition may grow before its oldest segments"
-                                            + " are deleted; -1 sets no bound.")
+                                    "The size of a partition's log above which its oldest segments are deleted; -1 means no size limit.")
                             .clusterWide(),
                     ofLong(
                                     "log.retention.check.interval.ms",
                                     300_000,
-                                    "How often segments are looked over for what is to be closed"
-                                            + " or deleted.")
+                                    "The interval between checks for segments to close or delete.")
                             .allowing(Range.atLeast(1)));
 
     static final List<Setting> FLUSHING =
@@ -100,26 +89,22 @@ final class LogSettings {
                     ofLong(
                                     "log.flush.interval.messages",
                                     Long.MAX_VALUE,
-                                    "After so many records a partition is flushed to the disk; 1"
-                                            + " flushes before every acknowledgement.")
+                                    "The number of unflushed records at which a partition is flushed to disk. With 1, every write is flushed before it is acknowledged.")
                             .allowing(Range.atLeast(1))
                             .clusterWide(),
                     unset(
                                     "log.flush.interval.ms",
                                     ConfigDef.Type.LONG,
-                                    "A record waits at most so long for the disk;"
-                                            + " log.flush.scheduler.interval.ms if not set.")
+                                    "The maximum time that an appended record remains unflushed. If not set, log.flush.scheduler.interval.ms applies.")
                             .clusterWide(),
                     ofLong(
                             "log.flush.scheduler.interval.ms",
                             Long.MAX_VALUE,
-                            "What log.flush.interval.ms falls back to."),
+                            "The value of log.flush.interval.ms if that is not set."),
                     ofInt(
                                     "log.flush.offset.checkpoint.interval.ms",
                                     60_000,
-                                    "How often the last flushed offsets and the logs' start"
-                                            + " offsets are written down, which shortens"
-                                            + " recovery.")
+                                    "The interval between checkpoints of each log's flushed offset and start offset. A recent checkpoint shortens recovery.")
                             .allowing(Range.atLeast(0)));
 
     static final List<Setting> RECORDS =
@@ -127,59 +112,57 @@ final class LogSettings {
                     ofInt(
                                     "message.max.bytes",
                                     1048588,
-                                    "The largest record batch, as it is sent, compressed.")
+                                    "The maximum size of a record batch as the producer sends it, that is, after compression.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.decompressed.message.bytes",
                                     Integer.MAX_VALUE - 8,
-                                    "The largest record of a compressed batch, after decompression.")
+                                    "The maximum size of one record in a compressed batch, after decompression.")
                             .allowing(Range.between(1, Integer.MAX_VALUE - 8))
                             .clusterWide(),
                     ofType(
                                     "log.message.timestamp.type",
                                     ConfigDef.Type.STRING,
                                     "CreateTime",
-                                    "Whether records keep their producer's time or get the"
-                                            + " broker's.")
+                                    "The source of record timestamps: CreateTime keeps the producer's timestamp, and LogAppendTime replaces it with the leader's clock.")
                             .allowing(Checks.TIMESTAMP_TYPE)
                             .clusterWide(),
                     ofLong(
                                     "log.message.timestamp.before.max.ms",
                                     Long.MAX_VALUE,
-                                    "A record whose time lies further in the past is refused.")
+                                    "With CreateTime, a record is rejected if its timestamp is more than this far behind the leader's clock.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "log.message.timestamp.after.max.ms",
                                     3_600_000,
-                                    "A record whose time lies further in the future is refused.")
+                                    "With CreateTime, a record is rejected if its timestamp is more than this far ahead of the leader's clock.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofType(
                                     "compression.type",
                                     ConfigDef.Type.STRING,
                                     "producer",
-                                    "How batches are compressed on disk; producer keeps them as"
-                                            + " they were sent.")
+                                    "The compression codec of batches on disk. With producer, batches are stored as they were sent; with any other value, the leader recompresses batches that use a different codec.")
                             .allowing(Checks.COMPRESSION_TYPE)
                             .clusterWide(),
                     ofInt(
                                     "compression.gzip.level",
                                     -1,
-                                    "The level at which the broker compresses with gzip.")
+                                    "The compression level when the broker compresses with gzip.")
                             .allowing(Checks.GZIP_LEVEL)
                             .clusterWide(),
                     ofInt(
                                     "compression.lz4.level",
                                     9,
-                                    "The level at which the broker compresses with lz4.")
+                                    "The compression level when the broker compresses with lz4.")
                             .allowing(Checks.LZ4_LEVEL)
                             .clusterWide(),
                     ofInt(
                                     "compression.zstd.level",
                                     3,
-                                    "The level at which the broker compresses with zstd.")
+                                    "The compression level when the broker compresses with zstd.")
                             .allowing(Checks.ZSTD_LEVEL)
                             .clusterWide());
 
@@ -188,13 +171,12 @@ final class LogSettings {
                     ofInt(
                                     "num.partitions",
                                     1,
-                                    "How many partitions a topic gets when its creator names no"
-                                            + " number.")
+                                    "The number of partitions of a new topic that is auto-created or whose request specifies none.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                             "default.replication.factor",
                             1,
-                            "How many replicas a partition gets when its creator names no number."),
+                            "The replication factor of a new topic that is auto-created or whose request specifies none."),
                     ofInt(
                                     "min.insync.replicas",
                                     1,
@@ -205,16 +187,12 @@ final class LogSettings {
                     ofBoolean(
                             "auto.create.topics.enable",
                             true,
-                            "Whether a topic that a client asks for is created."),
+                            "Whether a topic that does not exist is created when a client requests its metadata."),
                     ofBoolean("delete.topic.enable", true, "Whether topics can be deleted."),
                     ofBoolean(
                                     "unclean.leader.election.enable",
                                     false,
-                                    "Who leads a partition when no live replica is known to have"
-                                            + " all acknowledged records. false: nobody, until one"
-                                            + " that has them is back. true: at once the first live"
-                                            + " one of its replicas; what that one lacks is lost,"
-                                            + " and the others cut their logs to match.")
+                                    "Whether a replica that may lack acknowledged records can become the leader. If false, the partition stays offline until a replica with all acknowledged records returns. If true, the first live replica is elected at once; the records that it lacks are lost, and the other replicas truncate their logs to match.")
                             .clusterWide());
 
     private LogSettings() {}

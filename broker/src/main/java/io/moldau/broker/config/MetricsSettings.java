@@ -13,7 +13,7 @@ import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
 
-/// Figures that come from elsewhere than `/metrics`, or go there.
+/// Defines the settings for client telemetry (KIP-714) and for the export of metrics over OTLP.
 final class MetricsSettings {
     private static final Set<String> SCHEMES = Set.of("http", "https");
 
@@ -26,21 +26,17 @@ final class MetricsSettings {
                     ofInt(
                                     "telemetry.max.bytes",
                                     1024 * 1024,
-                                    "How much a client may send at once of its own metrics, which"
-                                            + " kafka-client-metrics asks for.")
+                                    "The maximum size of the metrics that a client may send in one PushTelemetry request. Clients send metrics if they match a subscription created with kafka-client-metrics.")
                             .allowing(Range.atLeast(1)),
                     unset(
                                     "otel.exporter.otlp.endpoint",
                                     ConfigDef.Type.STRING,
-                                    "An OpenTelemetry collector to which this node sends what"
-                                            + " /metrics has, over HTTP, as in"
-                                            + " http://localhost:4318. OTEL_EXPORTER_OTLP_ENDPOINT"
-                                            + " sets it, too.")
+                                    "The base URL of an OpenTelemetry collector, such as http://localhost:4318, to which this node exports the metrics of /metrics over HTTP. OTEL_EXPORTER_OTLP_ENDPOINT also sets it.")
                             .allowing(ENDPOINT),
                     unset(
                                     "otel.exporter.otlp.metrics.endpoint",
                                     ConfigDef.Type.STRING,
-                                    "The complete URL for metrics, used as it is. Replaces otel.exporter.otlp.endpoint.")
+                                    "The complete URL for metrics, used unchanged. Overrides otel.exporter.otlp.endpoint.")
                             .allowing(ENDPOINT),
                     unset(
                             "otel.metrics.exporter",
@@ -49,7 +45,7 @@ final class MetricsSettings {
                     ofInt(
                                     "otel.metric.export.interval",
                                     60_000,
-                                    "How often the collector is sent metrics, in milliseconds.")
+                                    "The interval between exports to the collector, in milliseconds.")
                             .allowing(Range.atLeast(1)));
 
     static final List<Setting> ALL =
@@ -62,15 +58,15 @@ final class MetricsSettings {
                             exporterOption(
                                     "timeout",
                                     ConfigDef.Type.STRING,
-                                    "The timeout for connecting to the collector and for its response, in milliseconds; 10000 if unset."),
+                                    "The timeout for connecting to the collector and for its response, in milliseconds; 10000 if not set."),
                             exporterOption(
                                     "compression",
                                     ConfigDef.Type.STRING,
-                                    "gzip or none; gzip if unset."),
+                                    "The compression of export requests: gzip or none; gzip if not set."),
                             exporterOption(
                                     "protocol",
                                     ConfigDef.Type.STRING,
-                                    "Only http/protobuf is supported; another value is logged and ignored."),
+                                    "The OTLP transport. Only http/protobuf is supported; any other value is logged and ignored."),
                             exporterOption(
                                     "certificate",
                                     ConfigDef.Type.STRING,
@@ -82,18 +78,18 @@ final class MetricsSettings {
                             exporterOption(
                                     "client.key",
                                     ConfigDef.Type.STRING,
-                                    "A PEM file with the PKCS #8 key of that certificate."))
+                                    "A PEM file with the PKCS#8 private key for the client certificate."))
                     .flatMap(List::stream)
                     .toList();
 
     private MetricsSettings() {}
 
-    /// An option for all signals and its counterpart for metrics.
+    /// Defines an exporter option for all signals and its override for metrics.
     private static List<Setting> exporterOption(String option, ConfigDef.Type type, String doc) {
         var general = "otel.exporter.otlp." + option;
         return List.of(
                 unset(general, type, doc),
-                unset("otel.exporter.otlp.metrics." + option, type, "Replaces " + general + "."));
+                unset("otel.exporter.otlp.metrics." + option, type, "Overrides " + general + "."));
     }
 
     private static void checkEndpoint(String name, String value) {
@@ -112,6 +108,6 @@ final class MetricsSettings {
     }
 
     private static ConfigException refused(String name, String value) {
-        return new ConfigException(name, value, "Value must be http://host:port, or https");
+        return new ConfigException(name, value, "Value must be an http or https URL, such as http://host:port");
     }
 }

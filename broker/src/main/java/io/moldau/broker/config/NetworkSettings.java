@@ -9,7 +9,7 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Listeners, sockets, threads, and what bounds one client's share of them.
+/// Defines the settings for listeners, sockets, threads and connection limits.
 final class NetworkSettings {
     static final List<Setting> ALL =
             List.of(
@@ -17,20 +17,16 @@ final class NetworkSettings {
                             "listeners",
                             ConfigDef.Type.LIST,
                             "PLAINTEXT://:9092",
-                            "Where clients connect, as NAME://host:port separated by commas; an"
-                                    + " empty host means every interface."),
+                            "The addresses that the node binds, as NAME://host:port separated by commas; an empty host means all interfaces."),
                     unset(
                             "advertised.listeners",
                             ConfigDef.Type.LIST,
-                            "The addresses that clients are told, one for each listener by name; a"
-                                    + " listener that is not named here answers with the address it"
-                                    + " is bound to or was dialled at."),
+                            "The addresses that Metadata responses give to clients, as NAME://host:port for each listener. A listener without an entry advertises its bound address or, if it is bound to all interfaces, the address that the client connected to."),
                     ofType(
                             "listener.security.protocol.map",
                             ConfigDef.Type.STRING,
                             "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
-                            "Which security protocol each listener speaks, as NAME:PROTOCOL"
-                                    + " separated by commas."),
+                            "The security protocol of each listener, as NAME:PROTOCOL separated by commas."),
                     ofType(
                                     "security.inter.broker.protocol",
                                     ConfigDef.Type.STRING,
@@ -43,86 +39,73 @@ final class NetworkSettings {
                     unset(
                             "inter.broker.listener.name",
                             ConfigDef.Type.STRING,
-                            "The listener whose advertised address stands for this node where only"
-                                    + " one address can be told."),
+                            "The inter-broker listener. Nodes do not replicate through it, but its host is the default host of cluster.listen, and its credentials can protect that port; see cluster.protection."),
                     unset(
                             "controller.listener.names",
                             ConfigDef.Type.LIST,
-                            "Listeners that are not for clients. With controller.quorum.voters or"
-                                    + " controller.quorum.bootstrap.servers, the first is the port"
-                                    + " between nodes."),
+                            "The listeners that do not serve clients. With controller.quorum.voters or controller.quorum.bootstrap.servers, the first one is the port between nodes."),
                     ofInt(
                                     "num.network.threads",
                                     Math.clamp(
                                             Runtime.getRuntime().availableProcessors() / 2, 1, 3),
-                                    "How many threads read requests from sockets and write"
-                                            + " answers. The default is half of the processors, at"
-                                            + " most the 3 that Kafka has.")
+                                    "The number of threads that read requests from sockets and write responses. The default is half the number of processors, between 1 and 3; a larger value is reduced to the default.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "num.io.threads",
                                     Runtime.getRuntime().availableProcessors(),
-                                    "How many threads own the partitions; each partition belongs to"
-                                            + " one of them. The default is the number of"
-                                            + " processors, where Kafka has 8.")
+                                    "The number of shard threads, which append to and read from the logs; each partition belongs to one of them. The default is the number of processors; Kafka's is 8.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                             "socket.send.buffer.bytes",
                             102400,
-                            "The socket's send buffer (SO_SNDBUF); -1 leaves it to the system."),
+                            "The size of the send buffer (SO_SNDBUF) of client connections; -1 uses the operating system's default."),
                     ofInt(
                             "socket.receive.buffer.bytes",
                             102400,
-                            "The socket's receive buffer (SO_RCVBUF); -1 leaves it to the system."),
+                            "The size of the receive buffer (SO_RCVBUF) of client connections; -1 uses the operating system's default."),
                     ofInt(
                                     "socket.request.max.bytes",
                                     104857600,
-                                    "The largest request; a connection that announces a larger one"
-                                            + " is closed.")
+                                    "The maximum size of a request. A connection is closed if it announces a larger one.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "socket.listen.backlog.size",
                                     50,
-                                    "How many connections may wait to be accepted.")
+                                    "The length of each listener's queue of connections that have not been accepted yet.")
                             .allowing(Range.atLeast(1)),
                     ofLong(
                             "queued.max.request.bytes",
                             -1,
-                            "How many bytes the requests in flight may hold before sockets are no"
-                                    + " longer read; -1 lets the broker choose by its memory."),
+                            "The total size of in-flight requests at which the node stops reading from sockets; -1 means a third of the JVM's direct memory limit, at least 16 MiB."),
                     ofInt(
                                     "max.connections",
                                     Integer.MAX_VALUE,
-                                    "How many connections this node accepts at one time.")
+                                    "The maximum number of concurrent client connections to this node. The limit on open files of the process can lower it.")
                             .allowing(Range.atLeast(0)),
                     ofInt(
                                     "max.connections.per.ip",
                                     Integer.MAX_VALUE,
-                                    "How many connections one address may hold; 0 allows only the"
-                                            + " addresses in max.connections.per.ip.overrides.")
+                                    "The maximum number of concurrent connections from one IP address. With 0, only the addresses in max.connections.per.ip.overrides can connect.")
                             .allowing(Range.atLeast(0)),
                     ofType(
                                     "max.connections.per.ip.overrides",
                                     ConfigDef.Type.STRING,
                                     "",
-                                    "Other limits for some addresses, as host:count separated by"
-                                            + " commas.")
+                                    "Overrides of max.connections.per.ip for individual addresses, as host:count separated by commas.")
                             .allowing(Checks.CONNECTIONS_PER_HOST),
                     ofLong(
                             "connections.max.idle.ms",
                             600_000,
-                            "A connection on which nothing happened for so long is closed."),
+                            "A client connection is closed after it has been idle for this long."),
                     ofInt(
                                     "fetch.max.bytes",
                                     57671680,
-                                    "The most that one fetch returns, whatever the client asks for;"
-                                            + " the first batch is always returned whole.")
+                                    "The maximum size of the records in one Fetch response, even if the client requests more. The first batch is always returned in full.")
                             .allowing(Range.atLeast(1024)),
                     ofInt(
                                     "max.incremental.fetch.session.cache.slots",
                                     1000,
-                                    "How many fetch sessions are remembered; clients beyond them"
-                                            + " send full requests.")
+                                    "The maximum number of fetch sessions on one node. Clients that get no session send full fetch requests.")
                             .allowing(Range.atLeast(0)));
 
     private NetworkSettings() {}

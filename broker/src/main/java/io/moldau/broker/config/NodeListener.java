@@ -10,7 +10,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /// A listener that Kafka uses between its nodes: the controller listener or the inter-broker
 /// listener. This node need not bind it.
 ///
-/// @param name in capitals
+/// @param name in upper case
 /// @param selectedBy the setting that names it
 /// @param mechanism the SASL mechanism with which nodes authenticate to it
 /// @param settings all settings as text, overridden by those with this listener's prefix
@@ -25,7 +25,8 @@ public record NodeListener(
     private static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
     private static final String CLIENT_AUTH = "ssl.client.auth";
 
-    /// The first of `controller.listener.names`, which is the one that Kafka's nodes dial.
+    /// Returns the first of `controller.listener.names`, which is the one that Kafka's nodes
+    /// connect to.
     public static Optional<NodeListener> controller(BrokerConfig config) {
         return config.getList(CONTROLLER).stream()
                 .findFirst()
@@ -41,15 +42,16 @@ public record NodeListener(
                 "sasl.mechanism.inter.broker.protocol");
     }
 
-    /// The listener whose credentials protect the port between nodes. The controller listener comes
-    /// first, because it is the only one that every kind of node has settings for.
+    /// Returns the listener whose credentials protect the port between nodes. The controller
+    /// listener takes precedence, because it is the only one that every kind of node has settings
+    /// for.
     public static Optional<NodeListener> protecting(BrokerConfig config) {
         return controller(config)
                 .filter(NodeListener::isSecured)
                 .or(() -> Optional.of(interBroker(config)).filter(NodeListener::isSecured));
     }
 
-    /// Whether any client listener of this node asks for SASL or for a certificate.
+    /// Returns true if any client listener of this node uses SASL or requests a client certificate.
     public static boolean anyAuthenticates(BrokerConfig config) {
         var originals = config.originals();
         return config.listeners().stream()
@@ -80,7 +82,7 @@ public record NodeListener(
             String name, SecurityProtocol protocol, Map<String, String> originals) {
         var settings = new HashMap<>(originals);
         if (protocol != SecurityProtocol.SSL) {
-            settings.remove(CLIENT_AUTH); // With SASL, Kafka reads only the listener's own.
+            settings.remove(CLIENT_AUTH); // With SASL, Kafka reads only the prefixed setting.
         }
         var prefix = "listener.name.%s.".formatted(name.toLowerCase(Locale.ROOT));
         originals.forEach((key, value) -> {
@@ -108,7 +110,7 @@ public record NodeListener(
                 .contains(protocol);
     }
 
-    /// `required`, `requested` or `none`.
+    /// Returns `required`, `requested` or `none`.
     public String clientAuth() {
         return find(CLIENT_AUTH).filter(_ -> usesTls()).orElse("none").toLowerCase(Locale.ROOT);
     }
@@ -117,7 +119,7 @@ public record NodeListener(
         return usesSasl() || !clientAuth().equals("none");
     }
 
-    /// The value of a setting, unless it is missing or blank.
+    /// Returns the value of a setting, unless it is missing or blank.
     public Optional<String> find(String setting) {
         return Optional.ofNullable(settings.get(setting))
                 .map(String::strip)

@@ -2,13 +2,13 @@ package io.moldau.broker.config;
 
 import java.util.List;
 
-/// What a node does in its cluster, as `process.roles` selects it.
+/// The role of a node in its cluster, as selected by `process.roles`.
 public enum NodeRole {
-    /// Holds partitions and may vote in the metadata quorum. The default.
+    /// Hosts partitions and may vote in the metadata quorum. The default.
     COMBINED("broker and controller"),
-    /// Holds partitions. It never founds a cluster and never becomes a voter.
+    /// Hosts partitions. It never bootstraps a cluster and never becomes a voter.
     BROKER("broker only"),
-    /// Votes in the metadata quorum. It holds no partitions and has no client listener.
+    /// Votes in the metadata quorum. It hosts no partitions and has no client listener.
     CONTROLLER("controller only");
 
     static final String SETTING = "process.roles";

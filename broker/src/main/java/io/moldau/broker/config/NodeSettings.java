@@ -8,68 +8,55 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Who this node is and where it keeps its data.
+/// Defines the settings for a node's identity, role, data directories and plug-in path.
 final class NodeSettings {
     static final List<Setting> ALL =
             List.of(
                     ofInt(
                                     "node.id",
                                     -1,
-                                    "This node's number in its cluster; -1 lets the cluster give"
-                                            + " one, which the node keeps.")
+                                    "The id of this node, unique in its cluster. With -1, the cluster assigns an id, which the node keeps across restarts.")
                             .allowing(Range.atLeast(-1)),
-                    ofInt("broker.id", -1, "The older name of node.id.")
+                    ofInt("broker.id", -1, "The older name of node.id. If both are set, they must be equal.")
                             .allowing(Range.atLeast(-1)),
                     unset(
-                                    NodeRole.SETTING,
+                                    "process.roles",
                                     ConfigDef.Type.LIST,
-                                    "broker: the node holds partitions, and never founds a cluster"
-                                            + " or becomes a voter. controller: it votes, holds no"
-                                            + " partitions and has no client listener. Both if not set.")
+                                    "The roles of this node; both if not set. A node with only broker hosts partitions, and never bootstraps a cluster or becomes a voter. A node with only controller votes in the metadata quorum, hosts no partitions and has no client listener.")
                             .allowing(ConfigDef.ValidList.in("broker", "controller")),
                     ofType(
-                            ControllerAddresses.VOTERS,
+                            "controller.quorum.voters",
                             ConfigDef.Type.LIST,
                             "",
-                            "All controllers, as ID@HOST:PORT separated by commas. They found one"
-                                    + " cluster, with the controller listener as the port between"
-                                    + " nodes, and brokers join it. cluster.join takes precedence."),
+                            "All controllers, as ID@HOST:PORT separated by commas. They bootstrap one cluster, with the controller listener as the port between nodes, and brokers join it. cluster.join takes precedence."),
                     ofType(
-                            ControllerAddresses.BOOTSTRAP_SERVERS,
+                            "controller.quorum.bootstrap.servers",
                             ConfigDef.Type.LIST,
                             "",
-                            "Some or all controllers, as HOST:PORT separated by commas; used like"
-                                    + " controller.quorum.voters if that is not set. A controller"
-                                    + " that names only itself founds the cluster."),
+                            "Some or all controllers, as HOST:PORT separated by commas; used like controller.quorum.voters if that is not set. A controller that lists only itself bootstraps the cluster."),
                     unset(
                             "broker.rack",
                             ConfigDef.Type.STRING,
-                            "The rack or zone of this node; replicas of one partition are spread"
-                                    + " over racks."),
+                            "The rack or availability zone of this node. The replicas of a partition are spread across racks."),
                     unset(
                             "moldau.cluster.id",
                             ConfigDef.Type.STRING,
-                            "The id that a new cluster takes; a node whose data belong to another"
-                                    + " cluster refuses to start. Without it a new cluster makes"
-                                    + " up its own. The environment variable CLUSTER_ID sets it"
-                                    + " too."),
+                            "The id of a new cluster; if not set, a random id is generated. A node does not start if its data belongs to a cluster with a different id. CLUSTER_ID also sets it."),
                     ofType(
                             "log.dir",
                             ConfigDef.Type.LIST,
                             "/tmp/kafka-logs",
-                            "The directory of the partitions' logs, if log.dirs is not set."),
+                            "The data directory, if log.dirs is not set."),
                     unset(
                             "log.dirs",
                             ConfigDef.Type.LIST,
-                            "The directories of the partitions' logs, separated by commas; each"
-                                    + " partition lives in one of them."),
+                            "The data directories for partition logs, separated by commas. Each replica is stored in one of them."),
                     unset(
                             "metadata.log.dir",
                             ConfigDef.Type.STRING,
-                            "The directory of the cluster's metadata; the first of log.dirs if not"
-                                    + " set."),
+                            "The directory for the log and snapshots of the metadata quorum; the first of log.dirs if not set."),
                     unset(
-                            Plugins.PATH,
+                            "plugin.path",
                             ConfigDef.Type.LIST,
                             "Jars, or directories of jars, with the classes that settings name:"
                                     + " authorizers, policies, callback handlers and other Kafka plug-ins."

@@ -63,7 +63,8 @@ public final class Plugins {
         }
     }
 
-    /// The loader of the plug-ins. Threads that call a plug-in use it as their context loader.
+    /// Returns the class loader of the plug-ins. Threads that call a plug-in use it as their
+    /// context loader.
     public ClassLoader loader() {
         return loader;
     }

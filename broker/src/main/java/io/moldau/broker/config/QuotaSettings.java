@@ -5,14 +5,14 @@ import static io.moldau.broker.config.Setting.ofInt;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Over which time quotas are kept. The quotas themselves are set by `kafka-configs`.
+/// Defines the quota windows and the connection creation rate. The quotas themselves are set with
+/// `kafka-configs`.
 final class QuotaSettings {
     static final Setting CONNECTION_RATE =
             ofInt(
                             "max.connection.creation.rate",
                             Integer.MAX_VALUE,
-                            "How many new connections this node accepts in a second; further ones"
-                                    + " wait. listener.name.NAME. in front bounds one listener.")
+                            "The maximum number of new connections per second that this node accepts; further connections are delayed. With the prefix listener.name.NAME. it limits one listener.")
                     .allowing(Range.atLeast(0))
                     .clusterWide();
 
@@ -21,22 +21,19 @@ final class QuotaSettings {
                     ofInt(
                                     "quota.window.num",
                                     11,
-                                    "How many windows quotas are kept over: what a client does not"
-                                            + " use is saved for it during all but the present one.")
+                                    "The number of quota windows. A client accumulates unused quota for one window less than this number, but at least one window, and may use it in a burst.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "quota.window.size.seconds",
                                     1,
-                                    "How long each of them is, and the longest pause because of"
-                                            + " request_percentage.")
+                                    "The length of a quota window. It is also the maximum throttle time for request_percentage.")
                             .allowing(Range.atLeast(1)),
                     ofInt(
                                     "controller.quota.window.num",
                                     11,
-                                    "The same for controller_mutation_rate, which is saved during"
-                                            + " all windows.")
+                                    "The number of windows for which a client accumulates unused controller_mutation_rate quota.")
                             .allowing(Range.atLeast(1)),
-                    ofInt("controller.quota.window.size.seconds", 1, "How long each of those is.")
+                    ofInt("controller.quota.window.size.seconds", 1, "The length of a window for controller_mutation_rate.")
                             .allowing(Range.atLeast(1)),
                     CONNECTION_RATE);
 

@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Settings as typed values. Most have their defaults, which are read once.
+/// Converts settings to typed values. Most settings keep their defaults, which are parsed only
+/// once.
 final class ReadSettings {
-    /// Settings of a log that a topic cannot override.
+    /// The log settings that a topic cannot override.
     private static final List<String> BROKER_ONLY_LOG_SETTINGS =
             List.of(
                     "producer.id.expiration.ms",
@@ -33,17 +34,17 @@ final class ReadSettings {
     private static LogConfig topicDefaults() {
         Map<String, String> settings = new HashMap<>();
         SettingTable.topic()
-                .forEach(topic -> settings.put(topic.name(), topic.fallback(NOTHING_SET)));
+                .forEach(topic -> settings.put(topic.name(), topic.fallback(NOTHING_SET::value)));
         BROKER_ONLY_LOG_SETTINGS.forEach(name -> settings.put(name, DEFAULTS.get(name).toString()));
         return LogConfig.of(settings);
     }
 
-    /// Null for a setting that has none.
+    /// Returns the typed default of a setting, or null if it has none.
     static @Nullable Object defaultOf(String name) {
         return DEFAULTS.get(name);
     }
 
-    /// The values in force of all that somebody set, by name.
+    /// Returns the effective values of the settings that are set in any layer, by name.
     static Map<String, Object> valuesIn(Layers layers) {
         Map<String, Object> values = new HashMap<>();
         for (String name : layers.names()) {
@@ -54,13 +55,13 @@ final class ReadSettings {
         return values;
     }
 
-    /// What the logs of a topic without settings of its own follow.
+    /// Returns the log config of a topic without overrides.
     static LogConfig topicDefaultsIn(Layers layers) {
         Set<String> names = layers.names();
         LogConfig config = TOPIC_DEFAULTS;
         for (TopicSetting topic : SettingTable.topic()) {
             if (topic.followsAny(names)) {
-                config = config.with(topic.name(), topic.fallback(layers));
+                config = config.with(topic.name(), topic.fallback(layers::value));
             }
         }
         for (String name : BROKER_ONLY_LOG_SETTINGS) {

@@ -7,32 +7,25 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// How records get to other replicas, and which of them consumers read.
+/// Defines the settings for replication throttles and for fetching from followers.
 final class ReplicaSettings {
     static final List<Setting> ALL =
             List.of(
                     unset(
                                     "replica.selector.class",
                                     ConfigDef.Type.STRING,
-                                    "Which replica a consumer is sent to. Only Kafka's own"
-                                            + " RackAwareReplicaSelector is known: one in sync and"
-                                            + " in the consumer's client.rack. Without it, the"
-                                            + " leader.")
+                                    "Selects the replica that a consumer fetches from. The only supported class is Kafka's RackAwareReplicaSelector, which selects an in-sync replica in the consumer's client.rack. If not set, consumers fetch from the leader.")
                             .allowing(Checks.REPLICA_SELECTOR),
                     ofLong(
                                     "leader.replication.throttled.rate",
                                     Long.MAX_VALUE,
-                                    "Bytes a second that this node sends at most to followers that"
-                                            + " are out of sync, of the replicas in"
-                                            + " leader.replication.throttled.replicas.")
+                                    "The limit on the bytes per second that this node sends to out-of-sync followers, for the replicas in leader.replication.throttled.replicas.")
                             .allowing(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "follower.replication.throttled.rate",
                                     Long.MAX_VALUE,
-                                    "Bytes a second that this node takes at most as a follower that"
-                                            + " is out of sync, of the replicas in"
-                                            + " follower.replication.throttled.replicas.")
+                                    "The limit on the bytes per second that this node receives as an out-of-sync follower, for the replicas in follower.replication.throttled.replicas.")
                             .allowing(Range.atLeast(0))
                             .clusterWide());
 

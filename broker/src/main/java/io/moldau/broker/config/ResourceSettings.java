@@ -23,9 +23,9 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
-/// Settings of single groups (KIP-848, KIP-932, KIP-1071) and of client metrics subscriptions
-/// (KIP-714). What is not set has its default, or what the broker's settings say where there is one
-/// for all groups.
+/// Defines the settings of individual groups (KIP-848, KIP-932, KIP-1071) and of client metrics
+/// subscriptions (KIP-714). A setting without an override takes the value of the corresponding
+/// broker setting if there is one, and otherwise its default.
 public final class ResourceSettings {
     public static final ResourceSettings GROUP =
             new ResourceSettings(
@@ -42,19 +42,18 @@ public final class ResourceSettings {
                                     30_000,
                                     1_000,
                                     3_600_000,
-                                    "How long a record stays with the member that fetched it."),
+                                    "How long a fetched record stays locked to the member that acquired it."),
                             share(
                                     "delivery.count.limit",
                                     5,
                                     2,
                                     10,
-                                    "How often a record is delivered before it is given up."),
+                                    "The maximum number of delivery attempts for a record."),
                             ofType(
                                             "share.auto.offset.reset",
                                             ConfigDef.Type.STRING,
                                             "latest",
-                                            "Where a share group begins that has no offset yet: latest,"
-                                                    + " earliest or by_duration:<ISO 8601 duration>.")
+                                            "The start position of a share group that has no offset yet: latest, earliest or by_duration:<ISO 8601 duration>.")
                                     .allowing(
                                             LambdaValidator.with(
                                                     ResourceSettings::checkReset,
@@ -65,14 +64,13 @@ public final class ResourceSettings {
                                             "share.isolation.level",
                                             ConfigDef.Type.STRING,
                                             "read_uncommitted",
-                                            "Whether a share group is given records of transactions that"
-                                                    + " are not committed.")
+                                            "Whether a share group receives records of uncommitted transactions.")
                                     .allowing(ValidString.in("read_committed", "read_uncommitted"))
                                     .waitingFor(Words.SHARE),
                             ofBoolean(
                                             "share.renew.acknowledge.enable",
                                             true,
-                                            "Whether a member may ask for more time with a record.")
+                                            "Whether a member may renew its lock on a record.")
                                     .waitingFor(Words.SHARE),
                             streams("session.timeout.ms", 45_000, 45_000, 60_000, Words.SESSION),
                             streams("heartbeat.interval.ms", 5_000, 5_000, 15_000, Words.HEARTBEAT),
@@ -82,34 +80,31 @@ public final class ResourceSettings {
                                     0,
                                     0,
                                     2,
-                                    "How many members besides its owner keep a task's state."),
+                                    "The number of standby replicas of each task's state."),
                             streams(
                                     "initial.rebalance.delay.ms",
                                     3_000,
                                     0,
                                     Integer.MAX_VALUE,
-                                    "How long a new group waits for more members before its tasks are"
-                                            + " given out.")));
+                                    "How long a new group waits for more members before its tasks are assigned.")));
 
     public static final ResourceSettings CLIENT_METRICS =
             new ResourceSettings(
                     "client metrics",
                     ConfigSource.CLIENT_METRICS_CONFIG,
                     List.of(
-                            ofInt("interval.ms", 300_000, "How often clients send their metrics.")
+                            ofInt("interval.ms", 300_000, "The interval at which clients push their metrics.")
                                     .allowing(Range.between(100, 3_600_000)),
                             ofType(
                                     "metrics",
                                     ConfigDef.Type.LIST,
                                     "",
-                                    "Prefixes of the metrics that clients send; empty for none, *"
-                                            + " for all."),
+                                    "The name prefixes of the metrics that clients push; empty selects none, and * selects all."),
                             ofType(
                                             "match",
                                             ConfigDef.Type.LIST,
                                             "",
-                                            "Which clients are meant, as property=regular expression;"
-                                                    + " empty for all of them.")
+                                            "The clients that the subscription applies to, as property=regex separated by commas; empty matches all clients.")
                                     .allowing(
                                             LambdaValidator.with(
                                                     (name, value) ->
@@ -136,16 +131,16 @@ public final class ResourceSettings {
     }
 
     private static final class Words {
-        static final String SESSION = "A member that is silent for so long is taken for dead.";
-        static final String HEARTBEAT = "How often members are told to report.";
-        static final String ASSIGNMENT = "The least time between two assignments.";
+        static final String SESSION = "A member is removed from the group if it sends no heartbeat for this long.";
+        static final String HEARTBEAT = "The interval at which members must send heartbeats.";
+        static final String ASSIGNMENT = "The minimum time between two computations of the target assignment.";
         static final String SHARE = "share groups";
         static final String STREAMS = "streams groups";
 
         private Words() {}
     }
 
-    /// How far it may go is the brokers' to say: see [GroupLimits].
+    /// Defines a consumer group setting. Its other bounds are broker settings; see [GroupLimits].
     private static Setting consumer(String name, int value, int min, String what) {
         return ofInt("consumer." + name, value, what).allowing(Range.atLeast(min));
     }
@@ -189,7 +184,7 @@ public final class ResourceSettings {
             var text = (String) selector;
             int equals = text.indexOf('=');
             if (equals < 0 || !CLIENT_PROPERTIES.contains(text.substring(0, equals).strip())) {
-                throw new ConfigException(name, text, "There is no such property of a client");
+                throw new ConfigException(name, text, "Unknown client property");
             }
             try {
                 Pattern.compile(text.substring(equals + 1).strip());
@@ -203,19 +198,21 @@ public final class ResourceSettings {
         return Optional.ofNullable(settings.get(name));
     }
 
-    /// What a setting is refused with whose name is not known.
+    /// Returns the error message for an unknown setting name, or empty if the name is known.
     Optional<String> unknown(String name) {
         return settings.containsKey(name)
                 ? Optional.empty()
                 : Optional.of("Unknown %s config name: %s".formatted(title, name));
     }
 
-    /// What DescribeConfigs tells of a resource with these settings of its own.
+    /// Returns the DescribeConfigs entries of a resource with the given overrides.
     public List<ConfigEntry> describe(Map<String, String> overrides) {
         return describe(overrides, _ -> Optional.empty());
     }
 
-    /// @param ofBroker what holds for all resources, by the name of the setting
+    /// Returns the DescribeConfigs entries of a resource whose settings fall back to the broker's.
+    ///
+    /// @param ofBroker returns the broker's entry for the name of a resource setting
     public List<ConfigEntry> describe(
             Map<String, String> overrides, Function<String, Optional<ConfigEntry>> ofBroker) {
         var entries = new ArrayList<ConfigEntry>();

@@ -10,8 +10,8 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// How clients of the listeners that ask for SASL prove who they are. As with [TlsSettings], each
-/// can be set for one listener alone.
+/// Defines the settings for SASL authentication. As with [TlsSettings], a listener prefix overrides
+/// a setting for one listener.
 final class SaslSettings {
     static final List<Setting> ALL =
             List.of(
@@ -19,11 +19,7 @@ final class SaslSettings {
                                     "sasl.enabled.mechanisms",
                                     ConfigDef.Type.LIST,
                                     "GSSAPI",
-                                    "The mechanisms that clients may choose from: SCRAM-SHA-256,"
-                                            + " SCRAM-SHA-512, PLAIN, OAUTHBEARER, GSSAPI, or one that a"
-                                            + " login module provides. GSSAPI needs"
-                                            + " gssapi.sasl.jaas.config: where it stands alone and has"
-                                            + " none, both kinds of SCRAM are offered.")
+                                    "The SASL mechanisms that clients may use: SCRAM-SHA-256, SCRAM-SHA-512, PLAIN, OAUTHBEARER, GSSAPI, or one that a login module provides. GSSAPI requires gssapi.sasl.jaas.config; if GSSAPI is the only mechanism and has no JAAS entry, both SCRAM mechanisms are enabled instead.")
                             .perBroker(),
                     unset(
                                     "sasl.jaas.config",
@@ -37,23 +33,20 @@ final class SaslSettings {
                     ofInt(
                             "sasl.server.max.receive.size",
                             524288,
-                            "The largest request of a client that has not yet proved who it is."),
+                            "The maximum size of a request from a client that has not authenticated yet."),
                     ofInt(
                                     "connection.failed.authentication.delay.ms",
                                     100,
-                                    "How long a client waits to hear that it is not let in, which"
-                                            + " makes guessing slow.")
+                                    "How long the node delays its response to a failed authentication, to slow down password guessing.")
                             .allowing(Range.atLeast(0)),
                     ofLong(
                             "connections.max.reauth.ms",
                             0,
-                            "After how long a client has to prove again who it is; 0 for never,"
-                                    + " unless its token expires."),
+                            "The session lifetime after which a client must re-authenticate. With 0, a session ends only when its token expires."),
                     unset(
                             "sasl.oauthbearer.jwks.endpoint.url",
                             ConfigDef.Type.STRING,
-                            "The https or file URL of the keys that tokens are signed with. A"
-                                    + " listener that has it never accepts unsigned tokens."),
+                            "The https or file URL of the JSON Web Key Set (JWKS) that verifies token signatures. A listener with this setting never accepts unsigned tokens."),
                     ofType(
                             "sasl.oauthbearer.jwt.validator.class",
                             ConfigDef.Type.CLASS,
@@ -75,75 +68,68 @@ final class SaslSettings {
                     ofLong(
                             "sasl.oauthbearer.jwks.endpoint.refresh.ms",
                             3_600_000,
-                            "How often these keys are read again."),
+                            "The interval at which the JWKS is reloaded."),
                     ofLong(
                             "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms",
                             100,
-                            "The first pause after these keys could not be read."),
+                            "The initial backoff before a failed load of the JWKS is retried."),
                     ofLong(
                             "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms",
                             10_000,
-                            "The longest pause after these keys could not be read."),
+                            "The maximum backoff before a failed load of the JWKS is retried."),
                     ofType(
                             "sasl.oauthbearer.expected.audience",
                             ConfigDef.Type.LIST,
                             "",
-                            "Whom tokens must be meant for, one of these."),
+                            "Accepted values of the JWT aud claim; a token must match one."),
                     unset(
                             "sasl.oauthbearer.expected.issuer",
                             ConfigDef.Type.STRING,
-                            "Who must have issued a token."),
+                            "The required value of the JWT iss claim."),
                     ofBoolean(
                             "sasl.oauthbearer.allow.unverified.audience",
                             false,
-                            "Whether tokens for anybody are taken, if"
-                                    + " sasl.oauthbearer.expected.audience names nobody."),
+                            "Whether tokens with any audience are accepted if sasl.oauthbearer.expected.audience is empty."),
                     ofBoolean(
                             "sasl.oauthbearer.allow.unverified.issuer",
                             false,
-                            "Whether tokens of any issuer are taken, if"
-                                    + " sasl.oauthbearer.expected.issuer names none."),
+                            "Whether tokens from any issuer are accepted if sasl.oauthbearer.expected.issuer is not set."),
                     ofInt(
                             "sasl.oauthbearer.clock.skew.seconds",
                             30,
-                            "How far the clock of the issuer may be off."),
+                            "The tolerated difference between the clocks of the issuer and this node when a token's times are validated."),
                     ofType(
                             "sasl.oauthbearer.scope.claim.name",
                             ConfigDef.Type.STRING,
                             "scope",
-                            "Where a token says what it is good for."),
+                            "The JWT claim that contains the token's scope."),
                     ofType(
                             "sasl.oauthbearer.sub.claim.name",
                             ConfigDef.Type.STRING,
                             "sub",
-                            "Where a token says whose it is."),
+                            "The JWT claim that contains the token's subject, which becomes the principal name."),
                     unset(
                                     "sasl.kerberos.service.name",
                                     ConfigDef.Type.STRING,
-                                    "What clients call this service: the first part of the node's own"
-                                            + " principal, kafka if not set. A node whose principal"
-                                            + " differs says so at its start.")
+                                    "The Kerberos service name that clients use, which is the first component of the node's principal; kafka if not set. The node logs a warning at startup if its principal does not match.")
                             .perBroker(),
                     ofType(
                                     "sasl.kerberos.principal.to.local.rules",
                                     ConfigDef.Type.LIST,
                                     "DEFAULT",
-                                    "How a user's name is made of a Kerberos principal: rules such as"
-                                            + " RULE:[1:$1@$0](.*@OTHER)s/@.*//, the first that fits;"
-                                            + " DEFAULT takes the first part where the realm is the"
-                                            + " node's.")
+                                    "The rules that map a Kerberos principal to a user name, such as RULE:[1:$1@$0](.*@OTHER)s/@.*//. The first matching rule applies. DEFAULT takes the first component of a principal in the node's default realm.")
                             .perBroker(),
                     ofType(
                                     "sasl.mechanism.inter.broker.protocol",
                                     ConfigDef.Type.STRING,
                                     "GSSAPI",
-                                    "Accepted, without effect: nodes talk on cluster.listen.")
+                                    "The mechanism whose JAAS password authenticates nodes to each other if a SASL inter-broker listener protects the port between nodes; see cluster.protection. Only PLAIN and SCRAM can be used for that.")
                             .perBroker(),
                     ofType(
                             "sasl.mechanism.controller.protocol",
                             ConfigDef.Type.STRING,
                             "GSSAPI",
-                            "Accepted, without effect: the metadata quorum is built in."));
+                            "The mechanism whose JAAS password authenticates nodes to each other if a SASL controller listener protects the port between nodes; see cluster.protection. Only PLAIN and SCRAM can be used for that."));
 
     /// Kafka reads these only as `listener.name.NAME.MECHANISM.KEY`.
     ///

@@ -5,13 +5,14 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
-/// One setting of the table: what it is called, what it may be, and what it does.
+/// The definition of one setting: its name, type, default, valid values and documentation.
 ///
-/// @param defaultValue empty when leaving it out means "not set", which Kafka shows as null
-/// @param allowed refuses, in Kafka's words, what the type alone would let pass
-/// @param documentation our own sentence; DescribeConfigs and `docs/settings.md` show it
-/// @param deferred empty for a setting that is honoured; otherwise what it waits for, such as
-///   "tiered storage": the value is kept and shown, and has no effect until then
+/// @param defaultValue empty if the setting has no default, which Kafka shows as null
+/// @param allowed rejects values that have the right type but are invalid
+/// @param documentation the text for DescribeConfigs and `docs/settings.md`; never copied from
+///     Kafka
+/// @param deferred the unsupported feature that the setting belongs to, such as "tiered storage";
+///     its value is then stored and described but has no effect. Empty if the setting is honored.
 public record Setting(
         String name,
         ConfigDef.Type type,
@@ -33,7 +34,7 @@ public record Setting(
                 Optional.empty());
     }
 
-    /// A setting that is not set unless somebody sets it.
+    /// Defines a setting that has no default value.
     static Setting unset(String name, ConfigDef.Type type, String documentation) {
         return new Setting(
                 name,
@@ -45,7 +46,8 @@ public record Setting(
                 Optional.empty());
     }
 
-    /// A broker's setting that is not ours: kept for those who read it, a plug-in's tools for one.
+    /// Defines a broker setting that Moldau does not know. Its value is stored for the plug-ins and
+    /// tools that read it.
     static Setting foreign(String name) {
         return unset(name, ConfigDef.Type.STRING, "");
     }
@@ -78,18 +80,20 @@ public record Setting(
                 deferred);
     }
 
-    /// Each node has its own value, since it speaks of the node's files or users.
+    /// Allows dynamic changes for individual nodes only, because the value refers to a node's files
+    /// or users.
     Setting perBroker() {
         return new Setting(
                 name, type, defaultValue, allowed, documentation, UpdateMode.PER_BROKER, deferred);
     }
 
-    /// The same under another name.
+    /// Returns a copy with a different name.
     Setting named(String other) {
         return new Setting(other, type, defaultValue, allowed, documentation, updateMode, deferred);
     }
 
-    /// Kept and shown, without effect until what it waits for is there.
+    /// Marks the setting as part of an unsupported feature: its value is stored and described but
+    /// has no effect.
     Setting waitingFor(String what) {
         return new Setting(
                 name, type, defaultValue, allowed, documentation, updateMode, Optional.of(what));
@@ -99,21 +103,22 @@ public record Setting(
         return type == ConfigDef.Type.PASSWORD;
     }
 
-    /// The typed value of `text`.
+    /// Parses and validates `text`.
     ///
-    /// @throws ConfigException in Kafka's words: the name, the value and what is allowed
+    /// @throws ConfigException if it is invalid; the message has Kafka's format
     Object parse(String text) {
         Object value = ConfigDef.parseType(name, text, valueType());
         allowed.ifPresent(validator -> validator.ensureValid(name, value));
         return value;
     }
 
-    /// The text of a value that [#parse] returned.
+    /// Formats a value that [#parse] returned.
     String text(Object value) {
         return ConfigDef.convertToString(value, valueType());
     }
 
-    /// A class stays a name until [Plugins] loads it: `ConfigDef` would not search `plugin.path`.
+    /// A class setting is kept as a name until `Plugins` loads it, because `ConfigDef` would not
+    /// search `plugin.path`.
     private ConfigDef.Type valueType() {
         return type == ConfigDef.Type.CLASS ? ConfigDef.Type.STRING : type;
     }
@@ -122,7 +127,7 @@ public record Setting(
         return defaultValue.map(this::parse);
     }
 
-    /// The typed value of `text`; empty if there is none, or it cannot be read.
+    /// Like [#parse], but returns empty if `text` is null or invalid.
     Optional<Object> read(String text) {
         if (text == null) {
             return Optional.empty();

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /// This is where the rule is enforced that a setting that protects data or access is never ignored:
 /// if it cannot be applied as written, it is refused.
 final class SettingClassifier {
-    /// The settings that restrict access. Ignoring one leaves the node more open than intended.
+    /// The settings that restrict access. Ignoring one leaves the node less protected than
+    /// intended.
     private static final Pattern RESTRICTS_ACCESS =
             Pattern.compile(
                     "(ssl|sasl|security|principal|authorizer|cluster\\.(secret|tls))(\\..*)?"
@@ -24,7 +25,7 @@ final class SettingClassifier {
     private final DeclaredListeners listeners;
     private final boolean hasPlugins;
 
-    /// @param settings all that the node was given
+    /// @param settings all configured settings of the node
     SettingClassifier(Map<String, String> settings) {
         this.settings = settings;
         this.listeners = DeclaredListeners.in(name -> settings.getOrDefault(name, ""));
@@ -39,7 +40,7 @@ final class SettingClassifier {
                 && !setting.getValue().startsWith("kafka.");
     }
 
-    /// The definition of a key that has an effect, plain or for one listener.
+    /// Returns the definition of a key that has an effect, with or without a listener prefix.
     static Optional<Setting> definition(String key) {
         return SettingTable.broker(key).or(() -> ListenerSettings.find(key));
     }
@@ -58,8 +59,8 @@ final class SettingClassifier {
                 .orElseGet(() -> ofStray(key, value));
     }
 
-    /// Why a running broker rejects a change of a key that has no definition; empty if the change
-    /// is stored for the plug-ins and tools that read it.
+    /// Returns the reason why a dynamic change of a key without a definition is rejected; empty if
+    /// the change is stored for the plug-ins and tools that read it.
     static Optional<String> dynamicChangeRejection(String key) {
         if (key.startsWith(ConfigProviders.PREFIX)) {
             return Optional.of(key + " cannot be changed while the broker runs.");
@@ -77,7 +78,7 @@ final class SettingClassifier {
     private static SettingEffect ofKnown(Setting setting, String value) {
         return setting.deferred()
                 .filter(_ -> !setting.defaultValue().equals(Optional.of(value)))
-                .map(what -> SettingEffect.ignored("has no effect yet: it waits for " + what))
+                .map(what -> SettingEffect.ignored("has no effect: there is no support for " + what))
                 .orElse(SettingEffect.HONORED);
     }
 
@@ -105,12 +106,12 @@ final class SettingClassifier {
 
     private static SettingEffect misspelled(String intended) {
         return SettingEffect.refused(
-                "is not a known setting, and ignoring it could leave the node open; did you mean "
+                "is not a known setting, and ignoring it could leave the node unprotected; did you mean "
                         + intended
                         + "?");
     }
 
-    /// `listener.name.LISTENER.[MECHANISM.]SETTING`
+    /// Classifies a key of the form `listener.name.LISTENER.[MECHANISM.]SETTING`.
     private SettingEffect ofListener(String key, String value) {
         int end = key.indexOf('.', ListenerSettings.PREFIX.length());
         if (end < 0) {
@@ -133,8 +134,9 @@ final class SettingClassifier {
                 : ofUnsupportedSpelling(key, rest, value);
     }
 
-    /// Files that are shared between nodes often have settings of listeners that one node lacks. A
-    /// name that is nearly that of a listener of this node is a typing error instead.
+    /// Classifies a key for a listener that this node does not have. That is common in files that
+    /// several nodes share. However, a name that almost matches a listener of this node is treated
+    /// as a typo.
     private SettingEffect ofUndeclared(String listener, String rest) {
         return listeners.names().stream()
                 .filter(name -> StrayKeys.slipsBetween(name, listener) == 1)
@@ -160,7 +162,7 @@ final class SettingClassifier {
                 return restrictsAccess(name)
                         ? SettingEffect.refused(
                                 "cannot be set for one listener or mechanism: set " + name)
-                        : SettingEffect.ignored("has no effect for one listener alone");
+                        : SettingEffect.ignored("has no effect with a listener prefix");
             }
         }
         return StrayKeys.nearest(rest)

@@ -3,10 +3,10 @@ package io.moldau.broker.config;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What a node does with one setting or environment variable that it was given.
+/// The effect of one configured setting or environment variable.
 ///
 /// @param reason completes a sentence that starts with the name; empty for a setting that is simply
-///   applied
+///     applied
 public record SettingEffect(Status status, String reason) {
     static final SettingEffect HONORED = new SettingEffect(Status.HONORED, "");
 
@@ -35,7 +35,7 @@ public record SettingEffect(Status status, String reason) {
         return new SettingEffect(Status.REFUSED, reason);
     }
 
-    /// The message for an operator; empty for a setting that is honored.
+    /// Returns the message for the operator; empty for a setting that is honored.
     public Optional<String> message(String name) {
         String end = reason.endsWith("?") ? "" : ".";
         return status == Status.HONORED ? Optional.empty() : Optional.of(name + " " + reason + end);

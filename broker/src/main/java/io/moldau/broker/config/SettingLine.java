@@ -2,9 +2,9 @@ package io.moldau.broker.config;
 
 import java.util.Optional;
 
-/// One setting or environment variable that a node was given, and its effect.
+/// One configured setting or environment variable, and its effect.
 ///
-/// @param value as the operator wrote it; empty where it is or may be a secret
+/// @param value as the operator wrote it; empty if it is or may be a secret
 /// @param source the settings file, `--override`, or the name of an environment variable
 public record SettingLine(
         String name, Optional<String> value, String source, SettingEffect effect) {

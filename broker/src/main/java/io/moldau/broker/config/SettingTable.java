@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// All settings by name, the broker's and the topics', in the order in which they are written down.
+/// Indexes the definitions of all broker and topic settings by name, in declaration order.
 public final class SettingTable {
     private static final Map<String, Setting> BROKER =
             byName(
@@ -57,12 +57,14 @@ public final class SettingTable {
         return TOPIC.values();
     }
 
-    /// `name` and the settings that stand in for it while it is not set.
+    /// Returns `name`, followed by the settings that apply if it is not set, in order of
+    /// precedence.
     static List<String> fallbacks(String name) {
         return FALLBACKS.getOrDefault(name, List.of(name));
     }
 
-    /// The tails of the topics' lists of synonyms: what follows a name there stands in for it.
+    /// Derives the fallbacks from the synonym lists of the topic settings: each name falls back to
+    /// the names that follow it.
     private static Map<String, List<String>> fallbacks() {
         Map<String, List<String>> tails = new HashMap<>();
         for (TopicSetting topic : TOPIC.values()) {

@@ -6,24 +6,19 @@ import static io.moldau.broker.config.Setting.unset;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 
-/// The settings that say how the other settings are read.
+/// Defines the settings that control how the other settings are read.
 final class SourceSettings {
     static final List<Setting> ALL =
             List.of(
                     ofType(
-                            ConfigProviders.NAMES,
+                            "config.providers",
                             ConfigDef.Type.LIST,
                             "",
-                            "The names of the config providers that resolve ${NAME:[PATH:]KEY} in"
-                                    + " other settings. config.providers.NAME.class names the class"
-                                    + " of each, and config.providers.NAME.param.* its parameters."
-                                    + " A reference that cannot be resolved stops the start."),
+                            "The names of the config providers that resolve ${NAME:[PATH:]KEY} in other settings. config.providers.NAME.class names the class of each, and config.providers.NAME.param.* its parameters. The node does not start if a reference cannot be resolved."),
                     unset(
-                            GivenSettings.IGNORED,
+                            "ignored.settings",
                             ConfigDef.Type.LIST,
-                            "Settings and environment variables that the node treats as not set,"
-                                    + " so that it starts in spite of one that it refuses. Each"
-                                    + " gives a warning."));
+                            "Settings and environment variables that the node treats as not set, so that it can start despite a refused one. The node logs a warning for each."));
 
     private SourceSettings() {}
 }

@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Where a broker's settings come from; a later one wins over an earlier one: file, environment,
-/// `--override`.
+/// The sources of a node's static config. `--override` takes precedence over the environment, and
+/// the environment over the file.
 ///
-/// @param environment the process's whole environment, not yet told apart from settings
+/// @param environment the complete environment of the process, including variables that are not
+///     settings
 public record Sources(
         Map<String, String> file, Map<String, String> environment, Map<String, String> overrides) {
 
@@ -20,20 +21,22 @@ public record Sources(
         return new Sources(Map.of(), Map.of(), Map.of());
     }
 
-    /// Settings as one map, as tests and embedders have them.
+    /// Treats `settings` as the content of the file, for tests and embedded nodes.
     public static Sources of(Map<String, String> settings) {
         return new Sources(settings, Map.of(), Map.of());
     }
 
-    /// The effect of each setting and environment variable, also where one of them is refused.
+    /// Returns the effect of each setting and environment variable, even if one of them is refused.
     ///
     /// @throws InvalidSettingException if a file or a config provider that they need fails
     public List<SettingLine> lines() {
         return StartSettings.inspect(this).lines();
     }
 
-    /// @param overrides `key=value`, as they stand on the command line
-    /// @throws InvalidSettingException the file cannot be read, or an override has no `=`
+    /// Reads the settings file and parses the overrides.
+    ///
+    /// @param overrides the `key=value` arguments from the command line
+    /// @throws InvalidSettingException if the file cannot be read, or an override has no `=`
     public static Sources read(
             Optional<Path> file, Map<String, String> environment, List<String> overrides) {
         return new Sources(
@@ -44,7 +47,7 @@ public record Sources(
         try {
             return TextFile.properties(file);
         } catch (NoSuchFileException missing) {
-            throw new InvalidSettingException("There is no settings file " + file + ".");
+            throw new InvalidSettingException("The settings file " + file + " does not exist.");
         } catch (IOException unreadable) {
             throw new InvalidSettingException(
                     "Cannot read the settings file " + unreadable.getMessage() + ".");
@@ -57,7 +60,7 @@ public record Sources(
             int equals = pair.indexOf('=');
             if (equals < 1) {
                 throw new InvalidSettingException(
-                        "--override needs key=value, such as num.partitions=3; it got '"
+                        "--override needs key=value, such as num.partitions=3, but got '"
                                 + pair
                                 + "'.");
             }

@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigException;
 
-/// What a node is started with: its sources merged, resolved and classified.
+/// The static config of a node: its sources merged, resolved and classified.
 ///
 /// @param settings those that have an effect, and those that neither Moldau nor Kafka defines
-/// @param originals all that were given, with or without an effect
+/// @param originals all configured settings, with or without an effect
 /// @param lines the effect of each setting and environment variable, sorted by name
 /// @param initialUsers the SCRAM users that a new cluster starts with
 record StartSettings(
@@ -28,6 +29,10 @@ record StartSettings(
 
     static final String OVERRIDE = "--override";
     static final String FILE = "the settings file";
+
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})\\s*(ms|s|m|h|d)");
+    private static final Map<String, Long> UNIT_MS =
+            Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
     /// @throws InvalidSettingException if a setting is refused or has an invalid value
     static StartSettings read(Sources sources) {
@@ -120,7 +125,7 @@ record StartSettings(
         return users;
     }
 
-    /// `broker.id` is the older name of `node.id`; both show the same number.
+    /// `broker.id` is the older name of `node.id`. Sets both to the same value.
     private static void agreeOnNodeId(GivenSettings given) {
         Optional<Given> node = given.find("node.id");
         Optional<Given> broker = given.find("broker.id");
@@ -128,7 +133,7 @@ record StartSettings(
                 && broker.isPresent()
                 && !node.get().text().equals(broker.get().text())) {
             throw new InvalidSettingException(
-                    "node.id=%s and broker.id=%s name the same thing and must be equal; leave one of them out."
+                    "node.id=%s and broker.id=%s are the same setting and must be equal; remove one of them."
                             .formatted(node.get().text(), broker.get().text()));
         }
         node.or(() -> broker)
@@ -138,18 +143,32 @@ record StartSettings(
                 });
     }
 
-    /// `quorum.voter.replace.after=10m` says the same as the setting in milliseconds.
+    /// Converts a duration such as `quorum.voter.replace.after=10m` to the setting in milliseconds.
     private static void readDurations(GivenSettings given) {
         String name = ClusterKeys.REPLACE_AFTER_WITH_UNIT;
         given.remove(name)
                 .ifPresent(withUnit ->
                         given.put(
                                 ClusterKeys.REPLACE_AFTER,
-                                Long.toString(ClusterKeys.durationMs(name, withUnit.text())),
+                                Long.toString(durationMs(name, withUnit.text())),
                                 withUnit.source()));
     }
 
-    /// Containers that only say what they advertise listen on the same ports, on every interface.
+    /// Converts a duration such as `10m` to milliseconds.
+    ///
+    /// @throws InvalidSettingException if the number or the unit is missing
+    private static long durationMs(String name, String text) {
+        var parts = DURATION.matcher(text.strip());
+        if (!parts.matches()) {
+            throw new InvalidSettingException(
+                    "%s cannot be %s; write a number and a unit (ms, s, m, h, d), such as 10m."
+                            .formatted(name, text));
+        }
+        return Long.parseLong(parts.group(1)) * UNIT_MS.get(parts.group(2));
+    }
+
+    /// If the environment sets `advertised.listeners` and `listeners` is not set, binds the
+    /// advertised ports on all interfaces, as the container images do.
     private static void bindWhatTheEnvironmentAdvertises(GivenSettings given) {
         Optional<Given> advertised =
                 given.find("advertised.listeners").filter(entry -> isVariable(entry.source()));
@@ -163,7 +182,7 @@ record StartSettings(
             Listeners.Entry other = byPort.putIfAbsent(entry.port(), entry);
             if (other != null) {
                 throw new InvalidSettingException(
-                        "advertised.listeners gives port %s to both %s and %s; say in listeners where each of them is to be bound."
+                        "advertised.listeners assigns port %s to both %s and %s; set listeners to give each of them a bind address."
                                 .formatted(entry.port(), other.name(), entry.name()));
             }
             bound.add(entry.name() + "://:" + entry.port());
@@ -175,7 +194,9 @@ record StartSettings(
         return !source.equals(FILE) && !source.equals(OVERRIDE);
     }
 
-    /// @param written the texts before placeholders were resolved, which can be shown
+    /// Classifies every setting.
+    ///
+    /// @param written the values before placeholders were resolved, which are safe to show
     private static List<SettingLine> lines(
             GivenSettings given, Map<String, String> written, ConfigProviders providers) {
         var classifier = new SettingClassifier(given.texts());
@@ -207,7 +228,8 @@ record StartSettings(
         return List.copyOf(lines);
     }
 
-    /// Without the provider the placeholder itself would be the value, and perhaps a password.
+    /// Classifies a setting that refers to an undeclared provider. The placeholder itself would
+    /// become the value, which may be a password.
     private static SettingEffect literal(String provider, GivenSettings given) {
         return given.isIgnored(ConfigProviders.NAMES)
                 ? SettingEffect.honored("is used as it is written, with its placeholder")
@@ -230,13 +252,13 @@ record StartSettings(
             definition.get().parse(text);
         } catch (ConfigException invalid) {
             String allowed =
-                    definition.get().allowed().map(values -> "; allowed is " + values).orElse("");
+                    definition.get().allowed().map(values -> "; valid values: " + values).orElse("");
             throw new InvalidSettingException(
                     invalid.getMessage() + allowed + " (from " + line.source() + ").");
         }
     }
 
-    /// One sentence for each setting or variable that is ignored.
+    /// Returns one warning for each ignored setting or variable.
     List<String> warnings() {
         return messages(Status.IGNORED);
     }
@@ -247,7 +269,7 @@ record StartSettings(
                 .collect(Collectors.toUnmodifiableList());
     }
 
-    /// The settings include passwords.
+    /// Omits the settings, which include passwords.
     @Override
     public String toString() {
         return "StartSettings" + lines;

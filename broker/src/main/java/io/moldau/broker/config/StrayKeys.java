@@ -9,17 +9,18 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Keys found in brokers' settings that no broker knows any more, or never did: ZooKeeper's, those
-/// of older Kafkas, those of clients, and misspelt ones.
+/// Recognizes keys in a broker's config that are not current broker settings: ZooKeeper settings,
+/// settings that Kafka has removed, client and topic settings, and misspelled names.
 final class StrayKeys {
-    /// Keys that Kafka has dropped, and what to write instead; empty when nothing is needed.
+    /// The keys that Kafka has removed, each with advice on what to set instead; the advice is
+    /// empty if nothing is needed.
     private static final Map<String, String> OBSOLETE = new TreeMap<>();
 
     static {
         OBSOLETE.put("advertised.host.name", "set advertised.listeners instead");
         OBSOLETE.put("advertised.port", "set advertised.listeners instead");
         OBSOLETE.put("auto.include.jmx.reporter", "");
-        OBSOLETE.put("broker.id.generation.enable", "leave out node.id to be given one");
+        OBSOLETE.put("broker.id.generation.enable", "omit node.id to have an id assigned");
         OBSOLETE.put("control.plane.listener.name", "");
         OBSOLETE.put("controlled.shutdown.max.retries", "");
         OBSOLETE.put("controlled.shutdown.retry.backoff.ms", "");
@@ -27,16 +28,16 @@ final class StrayKeys {
         OBSOLETE.put("eligible.leader.replicas.enable", "");
         OBSOLETE.put("group.coordinator.new.enable", "");
         OBSOLETE.put("host.name", "set listeners instead");
-        OBSOLETE.put("inter.broker.protocol.version", "nodes agree on a version by themselves");
+        OBSOLETE.put("inter.broker.protocol.version", "nodes negotiate the version automatically");
         OBSOLETE.put("leader.imbalance.per.broker.percentage", "");
         OBSOLETE.put("log.message.downconversion.enable", "");
-        OBSOLETE.put("log.message.format.version", "records are kept in format v2");
+        OBSOLETE.put("log.message.format.version", "records are always stored in format v2");
         OBSOLETE.put(
                 "log.message.timestamp.difference.max.ms",
                 "set log.message.timestamp.before.max.ms and log.message.timestamp.after.max.ms"
                         + " instead");
         OBSOLETE.put("max.connection.creation.rate.per.ip", "");
-        OBSOLETE.put("offsets.commit.required.acks", "a commit is always replicated");
+        OBSOLETE.put("offsets.commit.required.acks", "offset commits are always replicated");
         OBSOLETE.put("port", "set listeners instead");
         OBSOLETE.put("quota.consumer.default", "set a default client quota instead");
         OBSOLETE.put("quota.producer.default", "set a default client quota instead");
@@ -75,7 +76,8 @@ final class StrayKeys {
 
     private StrayKeys() {}
 
-    /// Why a key that Kafka's broker does not define has no effect; empty for an unknown key.
+    /// Returns the reason why a key that Kafka's broker does not define has no effect; empty for an
+    /// unknown key.
     static Optional<String> reason(String key) {
         if (key.startsWith("zookeeper.")) {
             return Optional.of("is not needed: the metadata quorum is built in");
@@ -86,13 +88,13 @@ final class StrayKeys {
                     "is obsolete and has no effect" + (instead.isEmpty() ? "" : ": " + instead));
         }
         if (CLIENT.contains(key)) {
-            return Optional.of("is a client's setting and has no effect in a broker");
+            return Optional.of("is a client setting and has no effect on a broker");
         }
         return SettingTable.topic(key).map(StrayKeys::topicSetting);
     }
 
     private static String topicSetting(TopicSetting topic) {
-        return "is a topic's setting and has no effect in a broker"
+        return "is a topic setting and has no effect on a broker"
                 + topic.synonyms().stream()
                         .findFirst()
                         .map(synonym -> ": set " + synonym.name() + " instead")
@@ -107,7 +109,7 @@ final class StrayKeys {
         return CLIENT.contains(key);
     }
 
-    /// The setting whose name is at most two slips away.
+    /// Returns the broker setting with the most similar name, if its edit distance is at most 2.
     static Optional<String> nearest(String key) {
         Map<String, Integer> slips = new HashMap<>();
         SettingTable.broker().forEach(s -> slips.put(s.name(), slipsBetween(key, s.name())));
@@ -119,7 +121,8 @@ final class StrayKeys {
                 .map(Map.Entry::getKey);
     }
 
-    /// Letters added, dropped, changed or swapped with their neighbour (optimal string alignment).
+    /// Returns the number of insertions, deletions, substitutions and transpositions of adjacent
+    /// characters between two strings (optimal string alignment distance).
     static int slipsBetween(String one, String two) {
         int[][] slips = new int[one.length() + 1][two.length() + 1];
         for (int i = 0; i <= one.length(); i++) {

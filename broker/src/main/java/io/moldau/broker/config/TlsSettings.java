@@ -8,134 +8,123 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 
-/// Certificates and keys of the listeners that speak TLS. `listener.name.NAME.` before one of these
-/// sets it for that listener alone.
+/// Defines the settings for TLS listeners. The prefix `listener.name.NAME.` overrides a setting for
+/// one listener.
 final class TlsSettings {
     static final List<Setting> ALL =
             List.of(
                     unset(
                                     "ssl.keystore.location",
                                     ConfigDef.Type.STRING,
-                                    "The file with this node's certificate and its key. A file that changes"
-                                            + " is taken for new connections within a second.")
+                                    "The key store file with this node's certificate and private key. If the file changes, new connections use it within a second.")
                             .perBroker(),
                     ofType(
                                     "ssl.keystore.type",
                                     ConfigDef.Type.STRING,
                                     "JKS",
-                                    "What kind of file the key store is: JKS, PKCS12 or PEM.")
+                                    "The format of the key store: JKS, PKCS12 or PEM.")
                             .perBroker(),
                     unset(
                                     "ssl.keystore.password",
                                     ConfigDef.Type.PASSWORD,
-                                    "The password of the key store; a PEM file has none.")
+                                    "The password of the key store; not used with PEM.")
                             .perBroker(),
                     unset(
                                     "ssl.key.password",
                                     ConfigDef.Type.PASSWORD,
-                                    "The password of the private key, if it has one of its own.")
+                                    "The password of the private key, if the key has its own.")
                             .perBroker(),
                     unset(
                                     "ssl.keystore.key",
                                     ConfigDef.Type.PASSWORD,
-                                    "The private key itself instead of a file, as PEM in PKCS#8,"
-                                            + " PKCS#1 or SEC1; ssl.keystore.type=PEM.")
+                                    "The private key as PEM text in PKCS#8, PKCS#1 or SEC1 format, instead of a key store file. Requires ssl.keystore.type=PEM.")
                             .perBroker(),
                     unset(
                                     "ssl.keystore.certificate.chain",
                                     ConfigDef.Type.PASSWORD,
-                                    "The certificates that belong to ssl.keystore.key, as PEM.")
+                                    "The certificate chain for ssl.keystore.key, as PEM text.")
                             .perBroker(),
                     unset(
                                     "ssl.truststore.location",
                                     ConfigDef.Type.STRING,
-                                    "The file with the certificates that clients' own must come from.")
+                                    "The trust store file against which client certificates are verified.")
                             .perBroker(),
                     ofType(
                                     "ssl.truststore.type",
                                     ConfigDef.Type.STRING,
                                     "JKS",
-                                    "What kind of file the trust store is: JKS, PKCS12 or PEM.")
+                                    "The format of the trust store: JKS, PKCS12 or PEM.")
                             .perBroker(),
                     unset(
                                     "ssl.truststore.password",
                                     ConfigDef.Type.PASSWORD,
-                                    "The password of the trust store; a PEM file has none.")
+                                    "The password of the trust store; not used with PEM.")
                             .perBroker(),
                     unset(
                                     "ssl.truststore.certificates",
                                     ConfigDef.Type.PASSWORD,
-                                    "The trusted certificates themselves instead of a file, as PEM;"
-                                            + " ssl.truststore.type=PEM.")
+                                    "The trusted certificates as PEM text, instead of a trust store file. Requires ssl.truststore.type=PEM.")
                             .perBroker(),
                     ofType(
                                     "ssl.client.auth",
                                     ConfigDef.Type.STRING,
                                     "none",
-                                    "Whether clients show a certificate too. Its name, by"
-                                            + " ssl.principal.mapping.rules, is then who they are,"
-                                            + " unless the listener asks for SASL.")
+                                    "Whether clients authenticate with a certificate. On an SSL listener, ssl.principal.mapping.rules derives the principal from the certificate. On a SASL_SSL listener, SASL determines the principal, and this setting applies only with the listener's prefix.")
                             .allowing(ValidString.in("required", "requested", "none"))
                             .perBroker(),
                     ofType(
                             "ssl.principal.mapping.rules",
                             ConfigDef.Type.STRING,
                             "DEFAULT",
-                            "How a user's name is made of a certificate's: rules such as"
-                                    + " RULE:^CN=(.*?),.*$/$1/L, the first that fits; DEFAULT takes"
-                                    + " the whole name."),
+                            "The rules that map the distinguished name of a client certificate to a user name, such as RULE:^CN=(.*?),.*$/$1/L. The first matching rule applies. DEFAULT takes the whole distinguished name."),
                     ofType(
                                     "ssl.enabled.protocols",
                                     ConfigDef.Type.LIST,
                                     "TLSv1.2,TLSv1.3",
-                                    "The versions of TLS that clients may speak.")
+                                    "The TLS versions that clients may use.")
                             .perBroker(),
                     ofType(
                                     "ssl.cipher.suites",
                                     ConfigDef.Type.LIST,
                                     "",
-                                    "The cipher suites that clients may choose from; empty for Java's.")
+                                    "The cipher suites that clients may use; if empty, the JVM's defaults.")
                             .perBroker(),
                     ofType(
                                     "ssl.protocol",
                                     ConfigDef.Type.STRING,
                                     "TLSv1.3",
-                                    "The name of the protocol that Java is asked for.")
+                                    "The protocol name with which the SSLContext is created.")
                             .perBroker(),
                     unset(
                                     "ssl.provider",
                                     ConfigDef.Type.STRING,
-                                    "The security provider that speaks TLS, if not Java's first.")
+                                    "The Java security provider for TLS; if not set, the JVM's default.")
                             .perBroker(),
                     ofType(
                                     "ssl.keymanager.algorithm",
                                     ConfigDef.Type.STRING,
                                     "SunX509",
-                                    "How Java chooses a key.")
+                                    "The algorithm of the KeyManagerFactory, which selects the node's key.")
                             .perBroker(),
                     ofType(
                                     "ssl.trustmanager.algorithm",
                                     ConfigDef.Type.STRING,
                                     "PKIX",
-                                    "How Java checks a certificate.")
+                                    "The algorithm of the TrustManagerFactory, which verifies certificates.")
                             .perBroker(),
                     unset(
                                     "ssl.secure.random.implementation",
                                     ConfigDef.Type.STRING,
-                                    "The source of random numbers, if not Java's own.")
+                                    "The SecureRandom algorithm for TLS; if not set, the JVM's default.")
                             .perBroker(),
                     ofBoolean(
                             "ssl.allow.dn.changes",
                             false,
-                            "Whether a dynamic change may install a certificate with another"
-                                    + " distinguished name. A replaced file may, unless this is"
-                                    + " explicitly false."),
+                            "Whether a dynamic change may install a certificate with a different distinguished name. A replaced key store file may do so unless this is explicitly false."),
                     ofBoolean(
                             "ssl.allow.san.changes",
                             false,
-                            "Whether a dynamic change may install a certificate that lacks one of the"
-                                    + " current subject alternative names. A replaced file may, unless"
-                                    + " this is explicitly false."),
+                            "Whether a dynamic change may install a certificate that lacks one of the current subject alternative names. A replaced key store file may do so unless this is explicitly false."),
                     unset(
                             "ssl.engine.factory.class",
                             ConfigDef.Type.CLASS,

@@ -7,29 +7,29 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Delegation tokens: logins for some time in somebody's name.
+/// Defines the settings for delegation tokens (KIP-48), which authenticate a client as the token's
+/// owner for a limited time.
 final class TokenSettings {
     static final List<Setting> ALL =
             List.of(
                     unset(
                             "delegation.token.secret.key",
                             ConfigDef.Type.PASSWORD,
-                            "What the keys of all tokens are made of, the same on every node. There"
-                                    + " are no tokens without it, and another one ends them all."),
+                            "The secret from which the HMACs of delegation tokens are derived; it must be the same on every node. Tokens are disabled if it is not set, and changing it invalidates all existing tokens."),
                     ofLong(
                                     "delegation.token.max.lifetime.ms",
                                     604_800_000,
-                                    "For how long a token can be made to hold.")
+                                    "The maximum lifetime of a delegation token, including all renewals.")
                             .allowing(Range.atLeast(1)),
                     ofLong(
                                     "delegation.token.expiry.time.ms",
                                     86_400_000,
-                                    "For how long it holds unless somebody renews it.")
+                                    "How long a delegation token is valid after it is created or renewed.")
                             .allowing(Range.atLeast(1)),
                     ofLong(
                                     "delegation.token.expiry.check.interval.ms",
                                     3_600_000,
-                                    "How often tokens that have expired are forgotten.")
+                                    "The interval at which expired delegation tokens are removed.")
                             .allowing(Range.atLeast(1)));
 
     private TokenSettings() {}

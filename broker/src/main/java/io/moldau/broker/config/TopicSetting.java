@@ -3,16 +3,20 @@ package io.moldau.broker.config;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigDef;
 
-/// A topic's setting, and the broker's settings that stand in when the topic has none of its own.
+/// A topic setting and the broker settings that supply its value if the topic has no override.
 ///
-/// @param synonyms in the order in which they are asked: the first that is set wins, and the first
-///   one's default, unless it has none, counts before the next is asked
+/// @param synonyms in order of precedence; the first that is set or has a default applies
 record TopicSetting(Setting setting, List<Synonym> synonyms) {
-    /// @param unitMs milliseconds of one unit of a time setting, 1 for everything else
+    /// A broker setting that supplies the value of a topic setting.
+    ///
+    /// @param unitMs the length of the broker setting's unit in milliseconds; 1 if no conversion is
+    ///     needed
     record Synonym(String name, long unitMs) {
-        /// The topic's value for the broker's `value`; a negative time means for ever.
+        /// Converts the broker's `value` to the unit of the topic setting. A negative time means no
+        /// limit.
         String toTopicUnit(String value) {
             if (unitMs == 1) {
                 return value;
@@ -26,7 +30,7 @@ record TopicSetting(Setting setting, List<Synonym> synonyms) {
         return new TopicSetting(setting, List.of());
     }
 
-    /// `setting` with the broker's settings behind it, each with its unit.
+    /// Defines a topic setting that falls back to the given broker settings.
     static TopicSetting behind(Setting setting, Synonym... synonyms) {
         return new TopicSetting(setting, List.of(synonyms));
     }
@@ -51,7 +55,7 @@ record TopicSetting(Setting setting, List<Synonym> synonyms) {
         return synonyms.stream().map(Synonym::name).toList();
     }
 
-    /// Whether one of the broker's settings behind it is among `names`.
+    /// Returns true if `names` contains one of the synonyms.
     boolean followsAny(Set<String> names) {
         for (Synonym synonym : synonyms) {
             if (names.contains(synonym.name())) {
@@ -61,20 +65,25 @@ record TopicSetting(Setting setting, List<Synonym> synonyms) {
         return false;
     }
 
-    /// What a topic without a value of its own has: the first of the broker's settings that is set
-    /// or has a default.
-    String fallback(Layers layers) {
+    /// Returns the value for a topic without an override: that of the first synonym that is set or
+    /// has a default.
+    ///
+    /// @param brokerValues returns the effective value of a broker setting
+    String fallback(Function<Setting, Optional<Object>> brokerValues) {
         return synonyms.stream()
-                .flatMap(synonym -> brokerValue(synonym, layers).stream())
+                .flatMap(synonym -> brokerValue(synonym, brokerValues).stream())
                 .findFirst()
                 .or(setting::defaultValue)
                 .orElseThrow();
     }
 
-    private static Optional<String> brokerValue(Synonym synonym, Layers layers) {
+    private static Optional<String> brokerValue(
+            Synonym synonym, Function<Setting, Optional<Object>> brokerValues) {
         return SettingTable.broker(synonym.name())
                 .flatMap(broker ->
-                        layers.value(broker).map(v -> ConfigDef.convertToString(v, broker.type())))
+                        brokerValues
+                                .apply(broker)
+                                .map(v -> ConfigDef.convertToString(v, broker.type())))
                 .map(synonym::toTopicUnit);
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.config;
 
-/// Whether a broker's setting can change while it runs, and for whom.
+/// Specifies whether a broker setting can be changed dynamically, and whether for one node or for
+/// the whole cluster.
 public enum UpdateMode {
     READ_ONLY("read-only"),
     PER_BROKER("per-broker"),

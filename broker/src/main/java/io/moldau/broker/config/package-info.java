@@ -1,12 +1,13 @@
-/// Kafka's settings by their own names: defaults, checks, sources, and changes while running.
+/// Loads, validates and describes the configuration of a node and its topics, using Kafka's setting
+/// names.
 ///
-/// What lives here: one table of settings in files by theme (`*Settings`), the broker's snapshot of
-/// them ([BrokerConfig]), listeners, a topic's settings, and what DescribeConfigs tells. What it
-/// may touch: the log's own configuration record, and nothing that waits. Who calls it: everyone in
-/// the broker.
+/// [Sources] holds the settings file, the environment and the overrides. [BrokerConfig] is an
+/// immutable snapshot of the effective values, and [ConfigService] keeps it current as the metadata
+/// changes. [ConfigChanges] validates dynamic changes. The settings themselves are declared in
+/// `config.definition`.
 ///
-/// A setting is honoured, or kept for a named purpose, or answered by one warning; a bad value of
-/// an honoured one is fatal in one sentence ([InvalidSettingException]).
+/// Each setting is honored, ignored with one warning, or refused; see [SettingClassifier]. A
+/// refused setting or an invalid value stops the startup with an [InvalidSettingException].
 @NullMarked
 package io.moldau.broker.config;
 

@@ -57,8 +57,7 @@ class BrokerConfigTest {
         assertThatThrownBy(() -> load("node.id=1", "broker.id=2"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessage(
-                        "node.id=1 and broker.id=2 name the same thing and must be equal; leave one"
-                                + " of them out.");
+                        "node.id=1 and broker.id=2 are the same setting and must be equal; remove one of them.");
     }
 
     @ParameterizedTest
@@ -94,14 +93,14 @@ class BrokerConfigTest {
 
         assertThatThrownBy(() -> Sources.read(missing, Map.of(), List.of()))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessage("There is no settings file /nowhere/server.properties.");
+                .hasMessage("The settings file /nowhere/server.properties does not exist.");
     }
 
     @Test
     void refusesASessionTimeoutRangeThatIsEmpty() {
         assertThatThrownBy(() -> load("group.max.session.timeout.ms=5000"))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContaining("6000 is above group.max.session.timeout.ms=5000");
+                .hasMessageContaining("6000 must not exceed group.max.session.timeout.ms=5000");
     }
 
     @Test

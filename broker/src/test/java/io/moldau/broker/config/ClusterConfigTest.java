@@ -110,7 +110,7 @@ class ClusterConfigTest {
         assertThat(Environment.settings(environment)).isEmpty();
     }
 
-    /// The compose file of a tutorial: nothing but what it advertises, twice.
+    /// A tutorial's compose file, which has two advertised listeners and no `listeners`.
     @Test
     void aContainerIsKnownByTheNameThatItAdvertises() {
         var cluster =

@@ -19,7 +19,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
-/// Several nodes, each with settings of its own, and the metadata that they share.
+/// Tests several nodes with different static configs that share one metadata image.
 class CommonSettingsTest {
     private static final String WITH_RULES =
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -34,7 +34,7 @@ class CommonSettingsTest {
         start(2, "min.insync.replicas=1");
         start(3);
 
-        // when: as an earlier version let somebody do
+        // when: an earlier version allowed this per-node value
         alter("2", ConfigChange.set("min.insync.replicas", "1"));
 
         // then
@@ -213,7 +213,7 @@ class CommonSettingsTest {
         return nodes.values().stream().map(node -> shown(node, setting)).toList();
     }
 
-    /// As DescribeConfigs shows it.
+    /// Returns the value that DescribeConfigs reports.
     private static String shown(ConfigService node, String setting) {
         return node.current().describeBroker().stream()
                 .filter(entry -> entry.name().equals(setting))
@@ -222,7 +222,7 @@ class CommonSettingsTest {
                 .orElseThrow();
     }
 
-    /// Starts the node, again perhaps, as `BrokerNode` does.
+    /// Starts or restarts a node as `BrokerNode` does.
     private void start(int id, String... settings) {
         var given = new HashMap<>(Map.of("node.id", "" + id));
         for (var setting : settings) {

@@ -83,9 +83,7 @@ class ConfigChangesTest {
                 "SET | min.cleanable.dirty.ratio | 2 | INVALID_CONFIG"
                         + " | Invalid value 2.0 for configuration min.cleanable.dirty.ratio: Value"
                         + " must be no more than 1",
-                "SET | remote.storage.enable | true | INVALID_CONFIG"
-                        + " | Invalid value true for configuration remote.storage.enable: Value"
-                        + " must be false: there is no remote storage",
+                "SET | remote.storage.enable | true | INVALID_CONFIG | Invalid value true for configuration remote.storage.enable: Value must be false: tiered storage is not supported",
                 "SET | leader.replication.throttled.replicas | 1 | INVALID_CONFIG"
                         + " | Invalid value [1] for configuration"
                         + " leader.replication.throttled.replicas: Value must be * or"
@@ -94,9 +92,8 @@ class ConfigChangesTest {
                 "SET | leader.replication.throttled.replicas | 0:1,1:2 | NONE | ",
                 "SET | message.downconversion.enable | true | INVALID_CONFIG"
                         + " | Unknown topic config name: message.downconversion.enable",
-                "APPEND | retention.ms | 5 | INVALID_CONFIG"
-                        + " | APPEND needs a list, and retention.ms is not one",
-                "SET | retention.ms | | INVALID_REQUEST | retention.ms needs a value",
+                "APPEND | retention.ms | 5 | INVALID_CONFIG | APPEND is not allowed because retention.ms is not a list",
+                "SET | retention.ms | | INVALID_REQUEST | retention.ms requires a value",
                 "DELETE | foo | | NONE | ",
             })
     void refusesWhatATopicCannotBe(
@@ -112,7 +109,7 @@ class ConfigChangesTest {
         }
     }
 
-    /// As Kafka 4.3.1 shows it; a list of nothing but commas is refused.
+    /// Matches what Kafka 4.3.1 describes. A list that consists only of commas is rejected.
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -159,7 +156,7 @@ class ConfigChangesTest {
                 .isEqualTo(
                         new Refused(
                                 Errors.INVALID_CONFIG,
-                                "min.compaction.lag.ms=5 is above max.compaction.lag.ms=3"));
+                                "min.compaction.lag.ms=5 must not exceed max.compaction.lag.ms=3"));
     }
 
     @Test

@@ -33,7 +33,7 @@ class ConfigProvidersTest {
     private final Map<String, String> file = new HashMap<>();
     private final Map<String, String> environment = Map.of("PW", "p$1\\w", "ID", "7");
 
-    /// A provider that is not Kafka's own.
+    /// A third-party provider.
     public static final class Vault implements ConfigProvider {
         private String suffix = "";
 

@@ -57,7 +57,7 @@ class EnvironmentTest {
         assertThat(Environment.settings(Map.of(variable, "x"))).isEmpty();
     }
 
-    /// Kubernetes sets this in every pod beside a service called kafka.
+    /// Kubernetes sets this variable in every pod of a namespace with a service called `kafka`.
     @Test
     void passesOverThePortOfAKubernetesService() {
         assertThat(Environment.settings(Map.of("KAFKA_PORT", "tcp://10.0.0.1:9092"))).isEmpty();
@@ -84,7 +84,7 @@ class EnvironmentTest {
                 .hasMessageContaining("port 443 to both A and B");
     }
 
-    /// Every name can be said in the environment: the rules lose nothing.
+    /// Every setting name can be written as a variable name and converted back without loss.
     @Property(tries = 200)
     void everyNameCanBeSaid(@ForAll("names") String name) {
         // given
@@ -103,7 +103,7 @@ class EnvironmentTest {
         assertThat(settings).containsExactly(Map.entry(name, "value"));
     }
 
-    /// Words joined by single marks: two marks in a row cannot be told apart.
+    /// Words joined by single separators. Two consecutive separators would be ambiguous.
     @Provide
     Arbitrary<String> names() {
         var word =

@@ -17,10 +17,10 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.TopicConfig;
 import org.junit.jupiter.api.Test;
 
-/// Our settings beside those that the real Kafka reports of itself.
+/// Compares our setting definitions with those that Kafka reports.
 class KafkaAgreementTest {
-    /// Where we differ on purpose: the node's number may be left to the cluster, threads follow the
-    /// machine, no controllers stand apart, a silent node is given up sooner.
+    /// Defaults that differ on purpose: the cluster can assign the node id, thread counts depend on
+    /// the machine, separate controllers are optional, and an unresponsive node is fenced sooner.
     private static final Set<String> OTHER_DEFAULT =
             Set.of(
                     "node.id",
@@ -42,7 +42,7 @@ class KafkaAgreementTest {
                     "follower.replication.throttled.replicas",
                     "max.connections.per.ip.overrides");
 
-    /// Kafka changes these while it runs; here they are bound when the node starts.
+    /// Kafka allows dynamic changes of these; here they are read-only.
     private static final Set<String> FIXED_AT_START =
             Set.of(
                     "config.providers",
@@ -57,7 +57,7 @@ class KafkaAgreementTest {
                     "max.connections.per.ip",
                     "max.connections.per.ip.overrides");
 
-    /// One line of a list that was taken from a running Kafka.
+    /// One setting from a list that was captured from a running Kafka broker.
     record Known(
             String name, String type, String defaultValue, String allowed, String updateMode) {}
 
@@ -89,7 +89,7 @@ class KafkaAgreementTest {
                 .isEmpty();
     }
 
-    /// In each spelling a setting is applied, or the operator is told why not. One that restricts
+    /// With every prefix, a setting is either applied or reported with a reason. One that restricts
     /// access is never merely ignored, unless it configures a broker's outgoing connections.
     @Test
     void classifiesEveryBrokerSettingOfKafkaInEverySpelling() {
@@ -112,7 +112,8 @@ class KafkaAgreementTest {
         }
     }
 
-    /// `KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND` was once taken for a variable of a start script.
+    /// Guards against mistaking a setting such as `KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND` for a
+    /// variable of a start script.
     @Test
     void readsEveryBrokerSettingFromTheEnvironment() {
         var names =
@@ -141,7 +142,7 @@ class KafkaAgreementTest {
         var ours = SettingTable.broker(kafka.name());
         boolean elsewhere = KafkaKeys.contains(kafka.name());
         if (ours.isPresent() == elsewhere) {
-            return Stream.of(kafka.name() + " must stand in exactly one table");
+            return Stream.of(kafka.name() + " must be in exactly one table");
         }
         return ours.stream()
                 .flatMap(setting ->
@@ -205,7 +206,8 @@ class KafkaAgreementTest {
                                 || KafkaKeys.contains(name));
     }
 
-    /// `synonyms={…}` of the tools, as Kafka 4.3.1 shows them with these settings in its file.
+    /// The expected values are the `synonyms={…}` that the tools print for Kafka 4.3.1 with the
+    /// same settings.
     @Test
     void namesTheSynonymsThatKafkaNames() {
         // given

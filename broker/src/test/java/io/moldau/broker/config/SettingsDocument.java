@@ -8,42 +8,53 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 
-/// Writes `docs/settings.md` out of the tables.
+/// Generates `docs/settings.md` from the setting definitions.
 final class SettingsDocument {
     private static final String HEAD =
             """
             # Settings
 
-            Written out of the tables in `io.moldau.broker.config`: change it there, and see CONTRIBUTING.md.
+            This page is generated from `io.moldau.broker.config.definition`; CONTRIBUTING.md has the command.
 
-            Settings have Kafka's names. They come from the defaults, then the file given with `--config`, then the
-            environment, then `--override key=value`; a later source wins. [drop-in.md](drop-in.md) describes the
+            Settings use Kafka's names. `--override key=value` takes precedence over the environment, the environment
+            over the file given with `--config`, and the file over the defaults. [drop-in.md](drop-in.md) describes the
             environment variables, config providers and plug-ins.
 
-            Every setting is *honored*, *ignored* or *refused*. The sections up to "A topic's own settings" list the
-            honored ones; the last two list the others. An invalid value stops the start. `moldau check --config FILE`
-            prints the effect of each line of a file.
+            Every setting is *honored*, *ignored* or *refused*. The sections up to "Topic settings" list the honored
+            ones, and the last two sections list the others. A node does not start if a value is invalid.
+            `moldau check --config FILE` prints the effect of each setting in a file.
 
-            *Changes* says whether `kafka-configs.sh` can change a setting while the broker runs: *read-only*,
-            *cluster-wide* (for all nodes, or for one) or *per-broker* (for one).
+            The *update mode* says whether `kafka-configs.sh` can change a setting while the broker runs:
 
-            What is marked *common* is the same on every node, since one node goes on where another left off.
-            Most of the nodes that were started with a value of their own decide: one that differs says so in
-            its log, one that says nothing follows, and a new value in all files holds once most nodes have
-            started with it. `min.insync.replicas` and `unclean.leader.election.enable` are kept by the
-            cluster; the first node's file gives the first value, and `moldau configs set` changes it.
+            | Update mode | Meaning |
+            |---|---|
+            | read-only | A change requires a restart. |
+            | per-broker | It can be changed dynamically for individual nodes. |
+            | cluster-wide | It can be changed dynamically for the whole cluster or for individual nodes. |
+
+            A setting marked *common* has the same static value on every node, so that behavior does not change when
+            one node takes over from another:
+
+            - Each node reports the value that it was started with, and the value that the most nodes set applies to
+              all. A tie goes to the lowest node id.
+            - A node with a different value logs a warning. A node that does not set it uses the value of the others.
+            - A new value takes effect once most of the nodes that set it have restarted with it.
+            - Dynamic changes take precedence.
+            - `min.insync.replicas` and `unclean.leader.election.enable` are stored in the cluster's metadata and cannot
+              be set for individual nodes. The first node's settings provide the initial values; change them with
+              `moldau configs set`.
             """;
 
     private SettingsDocument() {}
 
     static String text() {
         StringBuilder text = new StringBuilder(HEAD);
-        broker(text, "The node and its data", NodeSettings.ALL);
-        broker(text, "How settings are read", SourceSettings.ALL);
+        broker(text, "Node and data directories", NodeSettings.ALL);
+        broker(text, "Config providers and ignored settings", SourceSettings.ALL);
         broker(text, "Disks", DiskSettings.ALL);
-        broker(text, "The node among others", ClusterSettings.ALL);
-        broker(text, "Replicas", ReplicaSettings.ALL);
-        broker(text, "Listeners, sockets, threads", NetworkSettings.ALL);
+        broker(text, "Cluster membership and the admin endpoint", ClusterSettings.ALL);
+        broker(text, "Replication", ReplicaSettings.ALL);
+        broker(text, "Listeners, sockets and threads", NetworkSettings.ALL);
         broker(text, "TLS", TlsSettings.ALL);
         broker(text, "SASL", SaslSettings.ALL);
         broker(text, "Delegation tokens", TokenSettings.ALL);
@@ -61,7 +72,7 @@ final class SettingsDocument {
                 "Compaction",
                 Stream.concat(CleanerSettings.WORK.stream(), CleanerSettings.TOPICS.stream())
                         .toList());
-        broker(text, "Groups, offsets, producers", GroupSettings.ALL);
+        broker(text, "Groups, offsets and producers", GroupSettings.ALL);
         broker(text, "Transactions", TransactionSettings.ALL);
         topics(text);
         withoutEffect(text);
@@ -71,7 +82,7 @@ final class SettingsDocument {
 
     private static void broker(StringBuilder text, String title, List<Setting> settings) {
         text.append("\n## ").append(title).append("\n\n");
-        text.append("| Setting | Default | Allowed | Changes | |\n|---|---|---|---|---|\n");
+        text.append("| Setting | Default | Valid values | Update mode | Description |\n|---|---|---|---|---|\n");
         for (Setting setting : settings) {
             row(
                     text,
@@ -85,11 +96,11 @@ final class SettingsDocument {
     }
 
     private static void topics(StringBuilder text) {
-        text.append("\n## A topic's own settings\n\n");
+        text.append("\n## Topic settings\n\n");
         text.append(
-                "What a topic does not set comes from the broker's settings in the last column,");
-        text.append(" the first that is set.\n\n");
-        text.append("| Setting | Default | Allowed | | From |\n|---|---|---|---|---|\n");
+                "If a topic has no override, its value comes from the first broker setting in the last column");
+        text.append(" that is set.\n\n");
+        text.append("| Setting | Default | Valid values | Description | Broker settings |\n|---|---|---|---|---|\n");
         for (TopicSetting topic : SettingTable.topic()) {
             row(
                     text,
@@ -106,9 +117,7 @@ final class SettingsDocument {
     private static void withoutEffect(StringBuilder text) {
         text.append("\n## Ignored settings\n\n");
         text.append(
-                "Each gives one warning when it is set.\n\n"
-                        + "| Settings | What the warning says |\n"
-                        + "|---|---|\n");
+                "The node logs one warning for each of these that is set.\n\n| Settings | Warning |\n|---|---|\n");
         KafkaKeys.ignoredByReason().forEach((why, names) -> row(text, codes(names), why));
         Map<String, Set<String>> stray =
                 Map.of("is obsolete and has no effect", StrayKeys.obsolete());
@@ -122,21 +131,21 @@ final class SettingsDocument {
 
                 ## Refused settings
 
-                These protect data or access and cannot be applied. The node exits with status 3 and names them, unless
-                they are empty or `false`, or `ignored.settings` lists them.
+                These settings protect data or access and cannot be applied. The node reports them and exits with
+                status 3, unless they are empty or `false`, or `ignored.settings` lists them.
 
-                | Setting | What the error says |
+                | Setting | Error |
                 |---|---|
                 """);
         KafkaKeys.refused().forEach((name, why) -> row(text, code(name), why));
         text.append(
                 """
 
-                For the same reason the node refuses:
+                For the same reason, these are refused too:
 
                 - a misspelled TLS, SASL or authorization setting, such as `ssl.client.auht`, or one whose listener
                   name is misspelled or not in lower case;
-                - such a setting with a listener prefix, where it cannot apply to one listener;
+                - such a setting with a listener prefix, if it cannot apply to one listener;
                 - a reference to a config provider that is not declared;
                 - `host.name` without `listeners`.
                 """);
@@ -147,10 +156,10 @@ final class SettingsDocument {
     }
 
     private static String defaultOf(Setting setting) {
-        // The machine's, so it must not stand in a document.
+        // These defaults depend on the machine, and the document must not.
         if (setting.name().equals("num.io.threads")
                 || setting.name().equals("num.network.threads")) {
-            return "by processors";
+            return "depends on the processor count";
         }
         return setting.defaultValue()
                 .filter(value -> !value.isEmpty())
@@ -177,7 +186,7 @@ final class SettingsDocument {
     private static String words(Setting setting) {
         return setting.documentation()
                 + setting.deferred()
-                        .map(what -> " *No effect yet: waits for " + what + ".*")
+                        .map(what -> " *No effect: there is no support for " + what + ".*")
                         .orElse("");
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SettingsDocumentTest {
     private static final Path FILE = Path.of("..", "docs", "settings.md");
 
-    /// `-Dmoldau.docs.write` writes the file anew.
+    /// With `-Dmoldau.docs.write`, the test regenerates the file first.
     @Test
     void theDocumentSaysWhatTheTablesSay() throws IOException {
         if (System.getProperty("moldau.docs.write") != null) {

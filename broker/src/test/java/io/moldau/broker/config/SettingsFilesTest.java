@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Files and environments as their users have them.
+/// Loads settings files and environments taken from real deployments.
 class SettingsFilesTest {
     private static BrokerConfig load(String file) throws URISyntaxException {
         var resource = Objects.requireNonNull(SettingsFilesTest.class.getResource(file), file);
@@ -54,9 +54,8 @@ class SettingsFilesTest {
     void warnsOncePerKeyOfTheTutorialThatHasNoEffect() throws URISyntaxException {
         assertThat(load("tutorial-server.properties").warnings())
                 .containsExactly(
-                        "max.partition.fetch.bytes is a client's setting and has no effect in a"
-                                + " broker.",
-                        "max.request.size is a client's setting and has no effect in a broker.",
+                        "max.partition.fetch.bytes is a client setting and has no effect on a broker.",
+                        "max.request.size is a client setting and has no effect on a broker.",
                         "transaction.state.log.min.isr has no effect: offsets and transactions"
                                 + " are stored in the metadata quorum, on a majority of its voters.",
                         "zookeeper.connect is not needed: the metadata quorum is built in.",
@@ -79,7 +78,7 @@ class SettingsFilesTest {
                 .noneMatch(warning -> warning.startsWith("controller.quorum.bootstrap.servers"));
     }
 
-    /// A compose file of Confluent's image, which says nothing of listeners.
+    /// A compose file for Confluent's image that does not set `listeners`.
     @Test
     void bindsThePortsThatAContainerAdvertises() {
         // when

@@ -21,9 +21,8 @@ class StrayKeysTest {
             delimiter = '|',
             value = {
                 "zookeeper.connect=z:2181/kafka | is not needed: the metadata quorum is built in.",
-                "acks=all                  | is a client's setting and has no effect in a broker.",
-                "inter.broker.protocol.version=3.7 | is obsolete and has no effect: nodes agree on"
-                        + " a version by themselves.",
+                "acks=all                  | is a client setting and has no effect on a broker.",
+                "inter.broker.protocol.version=3.7 | is obsolete and has no effect: nodes negotiate the version automatically.",
                 "port=9093                 | is obsolete and has no effect: set listeners instead.",
                 "num.partition=3           | did you mean num.partitions?",
                 "log.retention.horus=3     | did you mean log.retention.hours?",
@@ -32,7 +31,7 @@ class StrayKeysTest {
                 "retention.ms=5            | set log.retention.ms instead.",
                 "num.replica.fetchers=4    | there are no replica fetchers.",
                 "transaction.state.log.min.isr=5 | on a majority of its voters.",
-                "listener.name.client.num.partitions=3 | has no effect for one listener alone.",
+                "listener.name.client.num.partitions=3 | has no effect with a listener prefix.",
             })
     void warnsOnceAndSaysWhy(String given, String why) {
         assertThat(warnings(given))
