@@ -1,15 +1,16 @@
 package io.moldau.env;
 
-/// Where time comes from: the wall for time stamps, a monotonic counter for waiting.
+/// A source of time: the wall clock for timestamps, and a monotonic clock for timeouts.
 public interface Clock {
-    /// Milliseconds since the epoch, as records are stamped. May jump when an operator sets the
-    /// clock.
+    /// Returns milliseconds since the epoch, as used for record timestamps. May jump when the
+    /// system clock is set.
     long wallMs();
 
-    /// Nanoseconds from an arbitrary origin; never goes back. For deadlines and durations only.
+    /// Returns nanoseconds since an arbitrary origin. Never decreases. Use only for deadlines and
+    /// durations.
     long monotonicNanos();
 
-    /// The machine's own clocks.
+    /// Returns the system clock.
     static Clock system() {
         return SystemClock.INSTANCE;
     }

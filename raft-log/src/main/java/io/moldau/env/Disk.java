@@ -6,57 +6,59 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A file system, as far as a log needs one. Any thread.
+/// The file system operations that a log needs. Thread-safe.
 ///
-/// Every method throws [UncheckedIOException] when the disk refuses. What is written survives the
-/// process at once, and the machine only after `force` on its channel; a new, renamed or removed
-/// name survives the machine only after [#syncDirectory].
+/// Every method throws [UncheckedIOException] on an I/O error. Written data survives a process
+/// crash immediately, but survives a power failure only after `force` on its channel. A created,
+/// renamed or deleted directory entry is durable only after [#syncDirectory].
 public interface Disk {
-    /// Opens for reading and writing, made when missing. The caller closes it.
+    /// Opens a file for reading and writing, creating it if it is missing. The caller closes it.
     FileChannel create(Path file);
 
-    /// Opens for reading and writing. The caller closes it.
+    /// Opens a file for reading and writing. The caller closes it.
     ///
-    /// @throws UncheckedIOException of a `NoSuchFileException` when it is missing
+    /// @throws UncheckedIOException with a `NoSuchFileException` as its cause if the file is
+    ///     missing
     FileChannel open(Path file);
 
-    /// The names in a directory, in no order; empty when there is no such directory.
+    /// Returns the names in a directory in no particular order, or an empty list if the directory
+    /// does not exist.
     List<String> list(Path directory);
 
     boolean exists(Path path);
 
     boolean isDirectory(Path path);
 
-    /// Bytes of a file; 0 when it is missing.
+    /// Returns the size of a file in bytes, or 0 if it is missing.
     long size(Path file);
 
     long lastModifiedMs(Path file);
 
     void createDirectories(Path directory);
 
-    /// Atomic; takes the place of `target` if there is one.
+    /// Renames atomically, replacing `target` if it exists.
     void rename(Path source, Path target);
 
-    /// Removes a file, or an empty directory. No complaint when it is missing.
+    /// Deletes a file or an empty directory, if it exists.
     void delete(Path path);
 
     void syncDirectory(Path directory);
 
-    /// Locks a file against other processes, made when missing. Returns what unlocks it, or null
-    /// when somebody else holds it.
+    /// Locks a file against other processes, creating it if it is missing. Returns null if the file
+    /// is already locked.
     @Nullable Lock tryLock(Path file);
 
     long usableBytes(Path path);
 
     long totalBytes(Path path);
 
-    /// Held until closed.
+    /// A file lock that is held until it is closed.
     interface Lock extends AutoCloseable {
         @Override
         void close();
     }
 
-    /// The machine's own file system.
+    /// Returns the real file system.
     static Disk system() {
         return SystemDisk.INSTANCE;
     }

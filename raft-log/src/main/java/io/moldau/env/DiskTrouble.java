@@ -1,12 +1,12 @@
 package io.moldau.env;
 
-/// What it means that a disk has refused.
+/// The classification of a disk error.
 public enum DiskTrouble {
-    /// No room is left, or none that this process may take.
+    /// The disk is full, or the disk quota is exceeded.
     FULL,
-    /// The process, or the machine, has as many files open as it may.
+    /// The process or the system has reached its limit of open files.
     TOO_MANY_FILES,
-    /// The disk does not do what disks do.
+    /// Any other I/O error.
     FAILED;
 
     public static DiskTrouble of(Throwable refusal) {

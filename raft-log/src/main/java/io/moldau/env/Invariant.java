@@ -4,38 +4,40 @@ import com.google.errorprone.annotations.FormatMethod;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/// What must hold, whatever clients, disks and other nodes do: if it does not, the mistake is ours.
+/// Checks conditions that must hold regardless of what clients, disks and other nodes do. A
+/// violation is a bug in Moldau.
 ///
-/// A node's process ends where a check fails, since going on would write down what is wrong and
-/// tell it to others. It ends before the error is thrown, so no `catch`, no future and no library
-/// on the way up can take it for a bad disk or a bad request. What can come from outside is not for
-/// a check: a client's mistake is answered, and the world's failure is an exception.
+/// A node halts when a check fails, because continuing could persist or replicate wrong state. It
+/// halts before the error is thrown, so no `catch` block, future or library can mistake it for a
+/// disk failure or a bad request. Do not use checks for external input: an invalid request gets an
+/// error response, and an I/O failure is an exception.
 ///
-/// Facts that are whole numbers cost nothing while the condition holds.
+/// The overloads with `long` arguments allocate nothing while the condition holds.
 public final class Invariant {
     private static volatile Consumer<InvariantError> whenBroken = _ -> {};
 
     private Invariant() {}
 
-    /// Says who is told of a broken invariant, on the thread that found it, before it is thrown. A
-    /// node's process ends itself there; who says nothing gets the error and no more.
+    /// Sets the handler for invariant violations. It runs on the thread that detected the
+    /// violation, before the error is thrown. A node installs a handler that halts the process; the
+    /// default does nothing.
     ///
-    /// @return who was told until now
+    /// @return the previous handler
     public static Consumer<InvariantError> whenBroken(Consumer<InvariantError> told) {
         var before = whenBroken;
         whenBroken = told;
         return before;
     }
 
-    /// @throws InvariantError `holds` is false
+    /// @throws InvariantError if `holds` is false
     public static void check(boolean holds, String sentence) {
         if (!holds) {
             throw broken("%s", sentence);
         }
     }
 
-    /// @param sentence what is wrong, with a `%s` for the fact
-    /// @throws InvariantError `holds` is false
+    /// @param sentence describes the violation, with a `%s` for the argument
+    /// @throws InvariantError if `holds` is false
     @FormatMethod
     public static void check(boolean holds, String sentence, long fact) {
         if (!holds) {
@@ -43,8 +45,8 @@ public final class Invariant {
         }
     }
 
-    /// @param sentence what is wrong, with a `%s` for each fact
-    /// @throws InvariantError `holds` is false
+    /// @param sentence describes the violation, with a `%s` for each argument
+    /// @throws InvariantError if `holds` is false
     @FormatMethod
     public static void check(boolean holds, String sentence, long first, long second) {
         if (!holds) {
@@ -52,8 +54,8 @@ public final class Invariant {
         }
     }
 
-    /// @param sentence what is wrong, with a `%s` for each fact
-    /// @throws InvariantError `holds` is false
+    /// @param sentence describes the violation, with a `%s` for each argument
+    /// @throws InvariantError if `holds` is false
     @FormatMethod
     public static void check(boolean holds, String sentence, long first, long second, long third) {
         if (!holds) {
@@ -61,9 +63,10 @@ public final class Invariant {
         }
     }
 
-    /// For facts of any kind. They are gathered at every call: not for what happens per record.
+    /// Accepts arguments of any type. Allocates an array on every call, so do not use it per
+    /// record.
     ///
-    /// @throws InvariantError `holds` is false
+    /// @throws InvariantError if `holds` is false
     @FormatMethod
     public static void check(boolean holds, String sentence, Object... facts) {
         if (!holds) {

@@ -1,6 +1,6 @@
 package io.moldau.env;
 
-/// What must hold does not: a mistake of ours, see [Invariant]. The message has its numbers.
+/// Signals an invariant violation; see [Invariant]. The message contains the offending values.
 public final class InvariantError extends Error {
     private static final long serialVersionUID = 1;
 

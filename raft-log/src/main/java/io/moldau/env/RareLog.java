@@ -9,7 +9,8 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 import org.slf4j.spi.NOPLoggingEventBuilder;
 
-/// Logs what strangers can cause as often as they like: seldom, with the number of lines left out.
+/// A rate-limited logger for events that remote clients can trigger at will. Each line reports how
+/// many were suppressed before it.
 public final class RareLog {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long KIND_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -26,7 +27,7 @@ public final class RareLog {
         this.level = level;
     }
 
-    /// An event to add facts to; one that goes nowhere if the last was logged less than a second
+    /// Returns an event builder, which is a no-op if the last event was logged less than a second
     /// ago.
     public LoggingEventBuilder event() {
         long now = System.nanoTime();
@@ -36,11 +37,12 @@ public final class RareLog {
                 : speech();
     }
 
-    /// The same for things of which there are kinds, that none may hide another: each is logged at
-    /// once, and then again after a minute at the earliest. Beyond a hundred kinds a minute, which
-    /// somebody makes up, it is one a second.
+    /// Limits the rate per kind, so that one kind of event cannot suppress another. Each kind is
+    /// logged at most once a minute. If there are more than a hundred kinds in a minute, which a
+    /// client could cause deliberately, the additional kinds share the limit of one line per
+    /// second.
     ///
-    /// @param kind what makes two events tell the same
+    /// @param kind equal for events that report the same thing
     public LoggingEventBuilder event(String kind) {
         long now = System.nanoTime();
         if (kinds.size() >= KINDS_MAX) {

@@ -3,7 +3,7 @@ package io.moldau.env;
 enum SystemClock implements Clock {
     INSTANCE;
 
-    /// Rehearsals have nodes whose clock is wrong: `moldau chaos run` sets it.
+    /// Simulates clock skew. Set by `moldau chaos run`.
     private static final long OFFSET_MS = Long.getLong("moldau.clock.offset.ms", 0);
 
     @Override

@@ -110,10 +110,10 @@ enum SystemDisk implements Disk {
             }
             return () ->
                     unchecked(() -> {
-                        channel.close(); // Which releases the lock.
+                        channel.close(); // Closing releases the lock.
                         return channel;
                     });
-        } catch (OverlappingFileLockException _) { // Held by this very process.
+        } catch (OverlappingFileLockException _) { // This process already holds the lock.
             closeQuietly(channel);
             return null;
         } catch (IOException e) {

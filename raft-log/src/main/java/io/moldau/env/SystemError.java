@@ -16,13 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// An error of the operating system, known by its number.
+/// An operating system error, identified by its `errno` value.
 ///
-/// Of a failed call Java keeps the system's sentence and drops the number, and the sentence is in
-/// the language of the machine. Hence the system is asked, once and only after a failure, what it
-/// says for each number.
+/// Java keeps only the message of a failed system call, and that message depends on the locale.
+/// This class therefore looks up the message of each `errno` value, once and only after the first
+/// failure, and matches exceptions against those messages.
 ///
-/// Source: `strerror` of POSIX; the numbers are those of Linux and macOS.
+/// See POSIX `strerror`. The values are those of Linux and macOS.
 public enum SystemError {
     INPUT_OUTPUT(5, 5),
     TOO_MANY_FILES_IN_SYSTEM(23, 23),
@@ -43,22 +43,22 @@ public enum SystemError {
         this.onMac = onMac;
     }
 
-    /// `errno`.
+    /// Returns the `errno` value.
     public int number() {
         return IS_MAC ? onMac : onLinux;
     }
 
-    /// What the system says of it, in the language of the machine.
+    /// Returns the operating system's message for this error, in the system locale.
     public @Nullable String sentence() {
         return Sentences.OF.get(this);
     }
 
-    /// As Java throws it.
+    /// Returns the exception that Java would throw for this error.
     public IOException exception() {
         return new IOException(sentence());
     }
 
-    /// The one of these that an exception, or a cause of it, tells of.
+    /// Returns the error that an exception or one of its causes reports.
     public static Optional<SystemError> of(Throwable failure) {
         var cause = failure;
         for (int i = 0; i < CAUSES_MAX && cause != null; i++) {
@@ -77,13 +77,14 @@ public enum SystemError {
         return Optional.empty();
     }
 
-    /// Alone, behind what was tried, or in brackets behind a file's name.
+    /// The message appears alone, after a description of the operation, or in parentheses after a
+    /// file name.
     private boolean isIn(String said) {
         return said.endsWith(sentence()) || said.endsWith(sentence() + ")");
     }
 
-    /// Made when the first failure is looked at: linking to the system takes a good part of a
-    /// second.
+    /// Initialized when the first failure is classified, because native linking takes a large
+    /// fraction of a second.
     @SuppressWarnings("restricted")
     private static final class Sentences {
         static final Map<SystemError, String> OF = ask();
@@ -101,14 +102,14 @@ public enum SystemError {
                     sentences.put(
                             error, text.reinterpret(SENTENCE_BYTES_MAX).getString(0, charset()));
                 } catch (Throwable e) {
-                    throw new IllegalStateException("the system does not explain its errors", e);
+                    throw new IllegalStateException("failed to call strerror", e);
                 }
             }
             return sentences;
         }
 
-        /// The C library that is loaded already, where its name is known: opening another one fails
-        /// when no descriptor is left, which is one of the errors to tell.
+        /// Prefers the C library that is already loaded. Loading another one fails when no file
+        /// descriptor is available, which is one of the errors to identify.
         private static SymbolLookup library(Linker linker) {
             try {
                 return SymbolLookup.libraryLookup("libc.so.6", Arena.global());

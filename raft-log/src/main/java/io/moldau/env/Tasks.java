@@ -2,18 +2,17 @@ package io.moldau.env;
 
 import org.slf4j.Logger;
 
-/// Runs tasks on threads that serve many: what one of them throws is logged, and the thread goes on
-/// with the next.
+/// Runs tasks on shared threads. If a task throws, the failure is logged and the thread continues
+/// with the next task.
 ///
-/// That holds for errors as for exceptions. A library that cannot be loaded throws one, and so does
-/// a recursion that went too deep: neither is a reason to leave half of a node's partitions without
-/// a thread.
+/// This includes errors such as a native library that fails to load or a stack overflow. Neither
+/// justifies leaving many of a node's partitions without a thread.
 public final class Tasks {
     private Tasks() {}
 
-    /// @param failed what is logged if it throws
-    /// @return whether it came to its end
-    @SuppressWarnings("CatchingUnchecked") // That is what it is for.
+    /// @param failed the message to log if the task throws
+    /// @return true if the task completed normally
+    @SuppressWarnings("CatchingUnchecked") // Catching everything is the purpose of this method.
     public static boolean runSafely(Runnable task, Logger logger, String failed) {
         try {
             task.run();
@@ -24,14 +23,14 @@ public final class Tasks {
         }
     }
 
-    /// What was thrown, for those who take exceptions only.
+    /// Returns the throwable as a runtime exception, wrapping it if necessary.
     public static RuntimeException asException(Throwable thrown) {
         return thrown instanceof RuntimeException exception
                 ? exception
                 : new FailedTaskException(thrown);
     }
 
-    /// Stands for an error where exceptions are passed on.
+    /// Wraps an error so that it can be passed on as an exception.
     private static final class FailedTaskException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -18,11 +18,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 
-/// Files that people write, as their editors save them: UTF-8, or UTF-16 and UTF-32, with or
-/// without a byte-order mark.
+/// Reads text files written by users: UTF-8, UTF-16 or UTF-32, with or without a byte order mark.
 ///
-/// Other encodings have no sign that tells them apart. Where that does not matter, in a comment, it
-/// is passed over; a value is refused with its line rather than guessed.
+/// Other encodings cannot be detected reliably. A comment in such an encoding is skipped; a value
+/// is rejected with its line number.
 public final class TextFile {
     private static final int HEAD_BYTES = 64;
     private static final char MARK = '\ufeff';
@@ -33,11 +32,11 @@ public final class TextFile {
 
     private TextFile() {}
 
-    /// The settings of a properties file, by their names.
+    /// Reads a properties file.
     ///
-    /// @throws UnreadableTextException a line cannot be understood; the message is a sentence that
-    ///   says which, and what to do
-    /// @throws java.nio.file.NoSuchFileException it is missing
+    /// @throws UnreadableTextException if a line cannot be decoded; the message names the line and
+    ///     the remedy
+    /// @throws java.nio.file.NoSuchFileException if the file is missing
     public static Map<String, String> properties(Path file) throws IOException {
         var text = textOfProperties(file);
         var properties = new Properties();
@@ -53,7 +52,7 @@ public final class TextFile {
         return settings;
     }
 
-    /// Lines of a file of any length. What is no text in its encoding is read as U+FFFD.
+    /// Opens a file of any size for reading line by line. Malformed input is read as U+FFFD.
     public static BufferedReader lines(Path file) throws IOException {
         var in = new BufferedInputStream(Files.newInputStream(file));
         in.mark(HEAD_BYTES);
@@ -70,7 +69,8 @@ public final class TextFile {
         return reader;
     }
 
-    /// By the mark, or by the zeros that stand beside each ASCII character.
+    /// Detects the encoding from the byte order mark, or from the zero bytes next to an ASCII
+    /// character.
     private static Charset charsetOf(byte[] head) {
         int b0 = head.length > 0 ? head[0] & 0xff : -1;
         int b1 = head.length > 1 ? head[1] & 0xff : -1;
@@ -111,7 +111,7 @@ public final class TextFile {
         return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     }
 
-    /// @param text one character a byte
+    /// @param text the file decoded as ISO-8859-1, so one character per byte
     private static String withoutForeignComments(Path file, String text)
             throws UnreadableTextException {
         var decoded = new StringBuilder();
@@ -136,7 +136,8 @@ public final class TextFile {
         return unmarked(decoded.toString());
     }
 
-    /// What is not ASCII as the bytes that stand there; of a secret its name alone.
+    /// Formats a line for an error message. Escapes non-ASCII bytes, and shows only the name of a
+    /// secret.
     private static String shown(String line) {
         if (SECRET.matcher(line).find()) {
             return line.strip().split("[=:\\s]", 2)[0];
@@ -161,7 +162,7 @@ public final class TextFile {
             number++;
             if (!line.matches("\\s*[#!].*") && BROKEN_ESCAPE.matcher(line).find()) {
                 return new UnreadableTextException(
-                        "%s, line %s: \\u begins a character's code in %s; write \\\\ for a backslash"
+                        "%s, line %s: malformed \\u escape in %s; write \\\\ for a backslash"
                                 .formatted(file, number, shown(line)));
             }
         }

@@ -2,8 +2,8 @@ package io.moldau.env;
 
 import java.io.IOException;
 
-/// A file that somebody wrote cannot be understood. The message says where, and what to do, and has
-/// no full stop.
+/// Thrown if a text file cannot be decoded or parsed. The message gives the location and the
+/// remedy, and does not end with a period.
 public final class UnreadableTextException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -1,8 +1,8 @@
-/// The world as interfaces, and the real one.
+/// Interfaces for the clock and the file system with their real implementations, and the handling
+/// of invariant violations.
 ///
-/// What lives here: time and disks, as the rest of the code sees them, and what happens when a
-/// mistake of ours is found. What it may touch: the operating system; nothing of ours. Who calls
-/// it: everybody. Tests put a seeded and hostile world in its place.
+/// This package depends on no other Moldau package. Tests replace the real implementations with
+/// seeded ones that inject faults.
 @NullMarked
 package io.moldau.env;
 

@@ -34,9 +34,9 @@ class InvariantTest {
         Locale.setDefault(Locale.forLanguageTag("ar-EG"));
 
         // when / then
-        assertThatThrownBy(() -> Invariant.check(false, "epoch fell from %s to %s", 5, 3))
+        assertThatThrownBy(() -> Invariant.check(false, "epoch decreased from %s to %s", 5, 3))
                 .isInstanceOf(InvariantError.class)
-                .hasMessage("epoch fell from 5 to 3");
+                .hasMessage("epoch decreased from 5 to 3");
     }
 
     @Test

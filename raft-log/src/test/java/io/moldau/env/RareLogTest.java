@@ -28,7 +28,7 @@ class RareLogTest {
     @Test
     void whoMakesUpKindsDoesNotFillTheLog() {
         for (int i = 0; i < 10_000; i++) {
-            log.event("kind " + i).log("refused");
+            log.event("kind " + i).log("rejected");
         }
 
         assertThat(said).hasSizeLessThan(150);

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
-/// Real errors of this machine, told in Korean where the system has been taught it.
+/// Provokes real system errors, with Korean messages if that translation is installed.
 class SystemErrorTest {
     @Test
     void knowsWhatTheSystemRefusesInAnyLanguage() throws Exception {
@@ -36,11 +36,11 @@ class SystemErrorTest {
         assertThat(told.lines()).containsExactly("TOO_MANY_FILES", "NO_SPACE", "ADDRESS_IN_USE");
     }
 
-    /// What that process does: it is refused three things.
+    /// The child process, which provokes three errors.
     public static void main(String[] args) throws ClassNotFoundException {
-        // Here classes are files, and later there is no descriptor to read one.
+        // Preload the class: it is read from a file, and no file descriptor is available later.
         Class.forName(
-                SystemError.class.getName() + "$Sentences",
+                SystemError.class.getName() + "$Messages",
                 false,
                 SystemError.class.getClassLoader());
         var open = new ArrayList<FileChannel>();

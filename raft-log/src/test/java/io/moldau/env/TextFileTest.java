@@ -96,7 +96,7 @@ class TextFileTest {
         // then
         assertThatThrownBy(() -> TextFile.properties(file))
                 .hasMessageContaining(
-                        ", line 2: \\u begins a character's code in log.dir=C:\\users\\kafka; write \\\\");
+                        ", line 2: malformed \\u escape in log.dir=C:\\users\\kafka; write \\\\");
     }
 
     private Path file(String text, Charset charset) throws IOException {

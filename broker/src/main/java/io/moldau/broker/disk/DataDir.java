@@ -13,18 +13,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One data directory: whether its disk works, and how much room it has.
+/// Tracks the health and free space of one data directory.
 ///
-/// Any thread may ask, and say what the disk refused; one thread looks after it ([#look]).
+/// Any thread may read the state and report disk errors. A single thread calls [#look].
 public final class DataDir implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataDir.class);
     private static final String PROBE = ".probe";
     private static final int PROBE_BYTES = 512;
 
-    /// Less is as good as nothing.
+    /// A disk with less free space than this is considered full.
     private static final long NOTHING_BYTES = 128 * 1024;
 
-    /// Where a disk says that it is full and its figures do not: so long it counts as full.
+    /// How long a disk counts as full after an out-of-space error, regardless of the free space
+    /// that it reports.
     private static final long BELIEVED_MS = 10_000;
 
     private static final long RETRY_MS_MIN = 5_000;
@@ -66,24 +67,25 @@ public final class DataDir implements AutoCloseable {
         this.toldOnline = failure == null;
     }
 
-    /// One that is open.
+    /// Wraps an open log directory.
     ///
-    /// @param reserveBytes held back in a file that is given up when nothing else is left
+    /// @param reserveBytes the size of the reserve file, which is deleted when the disk runs out of
+    ///     space
     public static DataDir of(LogDirectory logs, Disk disk, Watermarks marks, long reserveBytes) {
         return new DataDir(logs.root(), disk, logs, marks, reserveBytes, null);
     }
 
-    /// One that never fills, for those who do not care.
+    /// Wraps an open log directory, without free space thresholds or a reserve file.
     public static DataDir of(LogDirectory logs) {
         return of(logs, Disk.system(), Watermarks.NONE, 0);
     }
 
-    /// One that holds no partitions.
+    /// Returns a data directory that holds no partitions.
     public static DataDir withoutLogs(Path root, Disk disk, Watermarks marks, long reserveBytes) {
         return new DataDir(root, disk, null, marks, reserveBytes, null);
     }
 
-    /// One that could not be opened. It stays away for as long as the process lives.
+    /// Returns a data directory that failed to open. It stays offline until the process restarts.
     public static DataDir unusable(Path root, String why) {
         return new DataDir(root, Disk.system(), null, Watermarks.NONE, 0, why);
     }
@@ -92,17 +94,17 @@ public final class DataDir implements AutoCloseable {
         return root;
     }
 
-    /// Null where it could not be opened, or holds no partitions.
+    /// Returns the log directory, or null if it failed to open or holds no partitions.
     public @Nullable LogDirectory logs() {
         return logs;
     }
 
-    /// The node has run without this directory, or with a newer copy of it.
+    /// Records that the node has run without this directory, or with a newer copy of it.
     public void markOutdated() {
         outdated = true;
     }
 
-    /// Whether it may lack records that the node has acknowledged.
+    /// Returns true if the directory may lack records that the node has acknowledged.
     public boolean isOutdated() {
         return outdated;
     }
@@ -111,7 +113,7 @@ public final class DataDir implements AutoCloseable {
         return failure == null;
     }
 
-    /// Why it cannot be used; null while it can.
+    /// Returns the reason why the directory is offline, or null if it is online.
     public @Nullable String failure() {
         return failure;
     }
@@ -124,12 +126,13 @@ public final class DataDir implements AutoCloseable {
         return marks;
     }
 
-    /// What remains to be written, by the last look and what was written since.
+    /// Returns the free space at the last check, minus the bytes written since.
     public long leftBytes() {
         return left.get();
     }
 
-    /// Records were written. Whoever writes fast does not have to wait for the next look.
+    /// Accounts for appended records, so that a fast producer is rejected without waiting for the
+    /// next check.
     public void onWritten(long bytes) {
         if (left.addAndGet(-bytes) < marks.low() && room == Room.ENOUGH) {
             room = Room.LOW;
@@ -137,8 +140,8 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /// What the disk's refusal means. Some file systems have another error for want of room, hence
-    /// the look at the space that is left.
+    /// Classifies a disk error. Also checks the free space, because some file systems report a full
+    /// disk with an error other than `ENOSPC`.
     public DiskTrouble troubleOf(Throwable refusal) {
         var told = DiskTrouble.of(refusal);
         return told == DiskTrouble.FAILED && hasNothingLeft() ? DiskTrouble.FULL : told;
@@ -148,18 +151,19 @@ public final class DataDir implements AutoCloseable {
         try {
             return isOnline() && disk.usableBytes(root) < NOTHING_BYTES;
         } catch (UncheckedIOException e) {
-            LOGGER.atDebug().addKeyValue("directory", root).setCause(e).log("free space unknown");
+            LOGGER.atDebug().addKeyValue("directory", root).setCause(e).log("failed to read free disk space");
             return false;
         }
     }
 
-    /// The disk has refused something: the next look tries it out.
+    /// Reports a disk error. The next check probes the disk.
     public void suspect() {
         suspected = true;
         hurry();
     }
 
-    /// The disk has refused for want of room, whatever its figures say.
+    /// Reports an out-of-space error. The disk counts as full regardless of the free space that it
+    /// reports.
     public void onFull() {
         saidFull = true;
         room = Room.CRITICAL;
@@ -173,13 +177,14 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /// @param look has somebody call [#look] soon
+    /// @param look schedules an early call of [#look]
     void onHurry(Runnable look) {
         hurry = look;
     }
 
-    /// Measures the room, tries out a disk that has refused something, and one that had failed from
-    /// time to time. Returns whether it is fit for something else than at the last look.
+    /// Measures the free space. Probes the disk after a reported error, and periodically while it
+    /// is offline. Returns true if the online state or the space level has changed since the last
+    /// check.
     public boolean look(long nowMs) {
         hurried = false;
         if (failure != null) {
@@ -196,7 +201,7 @@ public final class DataDir implements AutoCloseable {
         return changed;
     }
 
-    /// Returns whether the disk told.
+    /// Returns false if the free space could not be read.
     private boolean measure(long nowMs) {
         try {
             long usable = disk.usableBytes(root);
@@ -215,7 +220,7 @@ public final class DataDir implements AutoCloseable {
             }
             return true;
         } catch (UncheckedIOException e) {
-            LOGGER.atWarn().addKeyValue("directory", root).setCause(e).log("free space unknown");
+            LOGGER.atWarn().addKeyValue("directory", root).setCause(e).log("failed to read free disk space");
             return false;
         }
     }
@@ -242,12 +247,13 @@ public final class DataDir implements AutoCloseable {
             failure = null;
             measure(nowMs);
         }
-        // A disk that comes and goes is left alone for longer each time.
+        // Back off exponentially, so that an intermittently failing disk stays offline longer each
+        // time.
         retryMs = Math.min(2 * retryMs, RETRY_MS_MAX);
         retryAtMs = nowMs + retryMs;
     }
 
-    /// Writes something, waits for the disk, and takes it away. Returns what was refused, or null.
+    /// Writes, syncs and deletes a small file. Returns the error, or null on success.
     private @Nullable UncheckedIOException probe() {
         var file = root.resolve(PROBE);
         try {
@@ -265,7 +271,7 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /// Holds the reserve, where there is room for it and more.
+    /// Allocates the reserve file if the free space would stay at or above the resume threshold.
     void holdReserve() {
         if (failure != null || room != Room.ENOUGH) {
             return;
@@ -276,11 +282,12 @@ public final class DataDir implements AutoCloseable {
                 reserve.hold();
             }
         } catch (UncheckedIOException e) {
-            LOGGER.atInfo().addKeyValue("directory", root).setCause(e).log("no space kept back");
+            LOGGER.atInfo().addKeyValue("directory", root).setCause(e).log("failed to allocate the disk reserve file");
         }
     }
 
-    /// One sentence about what it is not fit for; empty when it is fit for everything.
+    /// Describes in one sentence why writes are rejected, or returns an empty string if the
+    /// directory is healthy.
     public String problem() {
         var why = failure;
         if (why != null) {
@@ -290,15 +297,15 @@ public final class DataDir implements AutoCloseable {
         return switch (room) {
             case ENOUGH -> "";
             case LOW ->
-                    "The disk of %s is nearly full (%s MB left, disk.min.free.bytes is %s MB): producers are refused until there is room again."
+                    "The disk of %s is nearly full (%s MB free, disk.min.free.bytes is %s MB): produce requests are rejected until space is freed."
                             .formatted(root, leftMb, marks.low() >> 20);
             case CRITICAL ->
-                    "The disk of %s is full (%s MB left): producers and replicas are refused until there is room again."
+                    "The disk of %s is full (%s MB free): produce requests are rejected and replication is stopped until space is freed."
                             .formatted(root, leftMb);
         };
     }
 
-    /// Closes in order what works, and lets go of what does not.
+    /// Closes the logs cleanly if the directory is online, and otherwise releases them without I/O.
     @Override
     public void close() {
         if (logs == null) {
@@ -314,7 +321,7 @@ public final class DataDir implements AutoCloseable {
             LOGGER.atError()
                     .addKeyValue("directory", root)
                     .setCause(e)
-                    .log("data directory not closed cleanly, it will be recovered");
+                    .log("failed to close data directory; it will be recovered at the next start");
         }
     }
 

@@ -12,13 +12,15 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The thread that looks after the data directories, since a disk may take its time to answer.
+/// Checks the data directories periodically. Uses a dedicated thread, because disk operations may
+/// block.
 public final class DiskWatch implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskWatch.class);
     private static final long LOOK_MS = 1_000;
 
-    /// A node that is tried for a moment does not write for its reserve. One of several does at
-    /// once: others go on deciding, and it has to write that down.
+    /// A single node delays its reserve file, so that a short trial run does not write one. A node
+    /// of a larger cluster allocates it immediately, because it must persist the metadata that the
+    /// other nodes keep committing.
     private static final long RESERVE_AFTER_MS = 15_000;
 
     private final Clock clock;
@@ -36,17 +38,17 @@ public final class DiskWatch implements AutoCloseable {
         this.beganMs = nowMs();
     }
 
-    /// @param changed told, on this thread, of a directory that is fit for something else than
-    ///   before
+    /// @param changed called on the monitor thread when a directory's online state or space level
+    ///     changes
     public static DiskWatch start(
             List<DataDir> directories, Clock clock, Consumer<DataDir> changed) {
         return start(directories, clock, () -> true, changed, () -> {});
     }
 
-    /// Looks after the directories, and after something else at the same intervals.
+    /// Starts checking the directories.
     ///
-    /// @param alone whether the cluster has no other node
-    /// @param also looked after at the same intervals
+    /// @param alone returns true if the cluster has no other node
+    /// @param also an additional check that runs at the same interval
     public static DiskWatch start(
             List<DataDir> directories,
             Clock clock,
@@ -61,7 +63,7 @@ public final class DiskWatch implements AutoCloseable {
                 watch.thread.scheduleWithFixedDelay(
                         () -> {
                             directories.forEach(watch::lookSafely);
-                            Tasks.runSafely(also, LOGGER, "look failed");
+                            Tasks.runSafely(also, LOGGER, "periodic check failed");
                         },
                         0,
                         LOOK_MS,
@@ -77,12 +79,12 @@ public final class DiskWatch implements AutoCloseable {
         try {
             thread.execute(() -> lookSafely(directory));
         } catch (RejectedExecutionException stopping) {
-            LOGGER.atDebug().setCause(stopping).log("nobody looks any more");
+            LOGGER.atDebug().setCause(stopping).log("skipped data directory check: the disk monitor is closed");
         }
     }
 
     private void lookSafely(DataDir directory) {
-        Tasks.runSafely(() -> look(directory), LOGGER, "look at a data directory failed");
+        Tasks.runSafely(() -> look(directory), LOGGER, "data directory check failed");
     }
 
     private void look(DataDir directory) {
@@ -96,14 +98,14 @@ public final class DiskWatch implements AutoCloseable {
                 directory.holdReserve();
             }
         } catch (RejectedExecutionException stopping) {
-            LOGGER.atDebug().setCause(stopping).log("nobody is left to be told");
+            LOGGER.atDebug().setCause(stopping).log("skipped data directory notification: the node is shutting down");
         }
     }
 
     private static void tell(DataDir directory) {
         var problem = directory.problem();
         if (problem.isEmpty()) {
-            LOGGER.atInfo().addKeyValue("directory", directory).log("data directory is well again");
+            LOGGER.atInfo().addKeyValue("directory", directory).log("data directory is healthy again");
         } else {
             LOGGER.atError().log(problem);
         }

@@ -8,8 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Random;
 
-/// A file that holds some of a disk's space back, so that there is something to give up when others
-/// have taken all the rest: the metadata's log, checkpoints and deletions go on with it.
+/// A file that reserves disk space. It is deleted when the disk fills up, so that the metadata log,
+/// checkpoints and deletions can continue.
 final class Reserve {
     static final String NAME = ".reserve";
     private static final int BLOCK_BYTES = 64 * 1024;
@@ -32,9 +32,9 @@ final class Reserve {
         return sizeBytes > 0 && disk.size(file) >= sizeBytes;
     }
 
-    /// Takes the space. What is written is chance, since some file systems keep no zeros.
+    /// Allocates the file. The content is random, because some file systems do not store zeros.
     ///
-    /// @throws UncheckedIOException there is not so much
+    /// @throws UncheckedIOException if there is not enough space
     void hold() {
         if (sizeBytes == 0 || isHeld()) {
             return;

@@ -1,12 +1,12 @@
 package io.moldau.broker.disk;
 
-/// How much room a disk has for more.
+/// The free space level of a disk.
 public enum Room {
     ENOUGH(0),
-    /// Producers are refused, and everything else goes on: reading, deleting, committing,
-    /// following.
+    /// Produce requests are rejected. Fetches, deletions, offset commits and replication continue.
     LOW(1),
-    /// Followers stop, too, and leave the in-sync replicas: what is left is for deleting.
+    /// Followers also stop replicating and leave the ISR. The remaining space is kept for
+    /// deletions.
     CRITICAL(2);
 
     private final int level;
@@ -15,7 +15,7 @@ public enum Room {
         this.level = level;
     }
 
-    /// For a gauge: the less room, the higher.
+    /// Returns the gauge value, which rises as free space falls.
     public int level() {
         return level;
     }

@@ -1,17 +1,17 @@
 package io.moldau.broker.disk;
 
-/// Bytes of free space at which a disk counts as filling up. Pure.
+/// Free space thresholds of a disk, in bytes.
 ///
-/// What producers may not have any more is there for what they sent before: leaders stop at `low`,
-/// and what they have taken until then still fits on their followers, who stop at `critical`. Where
-/// all disks of a cluster fill alike, nobody ever leaves the in-sync replicas for it.
+/// Leaders stop accepting records at `low` and followers stop at `critical`, so the records that a
+/// leader has accepted still fit on its followers. If all disks of a cluster fill at the same rate,
+/// no replica leaves the ISR for lack of space.
 ///
-/// @param low producers are refused below it
-/// @param critical replicas are refused below it
-/// @param resume producers are taken again from here on; above `low`, so that they do not come and
-///   go with every segment
+/// @param low produce requests are rejected below this value
+/// @param critical replication stops below this value
+/// @param resume produce requests are accepted again from this value; it exceeds `low`, so that the
+///     level does not change with every segment
 public record Watermarks(long low, long critical, long resume) {
-    /// Never full.
+    /// Thresholds that are never reached.
     public static final Watermarks NONE = new Watermarks(0, 0, 0);
 
     private static final long MIB = 1 << 20;
@@ -19,15 +19,17 @@ public record Watermarks(long low, long critical, long resume) {
     private static final int SHARE = 20;
     private static final int REBOUND = 4;
 
-    /// What `disk.min.free.bytes` says, or by itself a twentieth of the disk and at most 1 GiB.
+    /// Derives the thresholds from `disk.min.free.bytes`. The default is 5% of the disk, at most 1
+    /// GiB.
     ///
-    /// @param asked negative to be told
+    /// @param asked the configured value; negative for the default
     public static Watermarks of(long asked, long totalBytes) {
         long low = asked >= 0 ? asked : Math.min(totalBytes / SHARE, LOW_MAX);
         return new Watermarks(low, low / 2, low + low / REBOUND);
     }
 
-    /// What a disk with `usable` bytes left has room for, after it had room for `before`.
+    /// Returns the level of a disk that has `usable` free bytes and whose previous level was
+    /// `before`.
     public Room after(Room before, long usable) {
         if (usable < critical) {
             return Room.CRITICAL;

@@ -1,9 +1,8 @@
-/// The disks of a node: which of them work, and how full they are.
+/// Health and free space of a node's data directories.
 ///
-/// What lives here: data directories and what they are fit for, the marks below which producers and
-/// then replicas are refused, the space that is kept back, and the thread that looks after all of
-/// it. What it may touch: the log's directories and the disk behind them. Who calls it: the
-/// partitions, before they write; the operator's port, which shows it.
+/// Contains the state of each data directory, the free space thresholds below which first produce
+/// requests and then replication are rejected, the reserve file, and the thread that monitors them.
+/// Partitions consult this state before they write, and the admin endpoint reports it.
 @NullMarked
 package io.moldau.broker.disk;
 

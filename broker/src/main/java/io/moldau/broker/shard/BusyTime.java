@@ -1,15 +1,15 @@
 package io.moldau.broker.shard;
 
-/// For how long a thread has worked that works and waits in turns. The thread itself says when it
-/// does which; anybody may ask.
+/// Measures the busy time of a thread that alternates between working and waiting. Only that thread
+/// reports the transitions; any thread may read the total.
 final class BusyTime {
     private final long startNanos;
 
-    /// While it waits: for how long it has worked. While it works: the complement of how long it
-    /// has waited. One field, so that nobody reads half of a change.
+    /// While idle: the total busy time. While busy: the bitwise complement of the total idle time.
+    /// A single field makes each transition atomic for readers.
     private volatile long state;
 
-    /// Of a thread that waits.
+    /// Starts in the idle state.
     BusyTime(long nowNanos) {
         startNanos = nowNanos;
     }

@@ -15,20 +15,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One thread that owns what is handed to it: tasks run one after the other, in the order in which
-/// they came. Only who looks on goes before.
+/// A single-threaded executor with timers. Tasks run in submission order, except that read-only
+/// queries have a queue of their own.
 ///
-/// Whatever belongs to a shard (a partition's log, a group's state) is touched by its thread alone
-/// and needs no lock. Tasks must not block on another shard.
+/// State that belongs to a shard, such as a partition's log or a group, is accessed only by its
+/// thread and needs no lock. Tasks must not block on another shard.
 ///
-/// A task that throws is logged and the next one runs: what a task promised to answer is its own
-/// business.
+/// If a task throws, the exception is logged and the next task runs. Each task is responsible for
+/// completing its own response.
 public final class Shard implements Executor, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Shard.class);
 
     private static final String FAILED = "shard task failed";
 
-    /// Tasks taken between two looks at the timers.
+    /// The maximum number of tasks between two checks of the timers.
     private static final int TASKS_PER_ROUND = 256;
 
     private final int index;
@@ -55,27 +55,27 @@ public final class Shard implements Executor, AutoCloseable {
         thread.start();
     }
 
-    /// Position of this shard among its siblings, from 0.
+    /// Returns the zero-based index of this shard.
     public int index() {
         return index;
     }
 
-    /// For how long it has had something to do since its start, waiting for a disk or a processor
-    /// included. May be called from any thread.
+    /// Returns the total busy time, including time that tasks waited for a disk or a CPU.
+    /// Thread-safe.
     long busyNanos() {
         return busy.nanos(clock.monotonicNanos());
     }
 
-    /// Hands over `task` from any thread.
+    /// Submits a task. Thread-safe.
     ///
-    /// @throws RejectedExecutionException the shard is closed
+    /// @throws RejectedExecutionException if the shard is closed
     @Override
     public void execute(Runnable task) {
         add(task, tasks);
     }
 
-    /// As [#execute], for tasks that only look: they wait for one other task at most, so that a
-    /// node can be asked how it is while it has too much to do.
+    /// Like [#execute], for read-only tasks. They alternate with ordinary tasks instead of queueing
+    /// after them, so that an overloaded node can still report its state.
     public void look(Runnable task) {
         add(task, looks);
     }
@@ -90,7 +90,8 @@ public final class Shard implements Executor, AutoCloseable {
         }
     }
 
-    /// As [#execute], for callers that may outlive the shard; false if it is closed.
+    /// Like [#execute], but returns false if the shard is closed. For callers that may outlive the
+    /// shard.
     public boolean offer(Runnable task) {
         try {
             execute(task);
@@ -100,12 +101,12 @@ public final class Shard implements Executor, AutoCloseable {
         }
     }
 
-    /// True on this shard's own thread.
+    /// Returns true if called on this shard's thread.
     public boolean inShard() {
         return thread.equals(Thread.currentThread());
     }
 
-    /// Runs `task` on the shard once `delayMs` have passed. May be called from any thread.
+    /// Runs `task` on the shard after `delayMs`. Thread-safe.
     public Timer schedule(long delayMs, Runnable task) {
         long dueNanos = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(delayMs);
         var timer = new Timer(dueNanos, timerSequence.getAndIncrement(), task);
@@ -117,10 +118,9 @@ public final class Shard implements Executor, AutoCloseable {
         return timer;
     }
 
-    /// Runs `task` again and again: `pauseMs` after this call, and so long after each end of it,
-    /// whether it threw or not.
+    /// Runs `task` repeatedly with a fixed delay, starting one delay from now, even if it throws.
     ///
-    /// @param pauseMs asked anew before each pause; a negative one ends it
+    /// @param pauseMs evaluated before each delay; a negative value stops the repetition
     public void repeat(LongSupplier pauseMs, Runnable task) {
         long delayMs = pauseMs.getAsLong();
         if (delayMs >= 0) {
@@ -137,10 +137,11 @@ public final class Shard implements Executor, AutoCloseable {
         }
     }
 
-    /// Runs what is queued and due, here and now: for a shard without a thread, see
-    /// [Shards#driven]. What a task throws is for whoever drives.
+    /// Runs the queued tasks and due timers on the calling thread, for a shard without a thread;
+    /// see [Shards#driven]. Exceptions from tasks propagate to the caller.
     ///
-    /// @return the monotonic nanosecond at which the next timer is due; [Long#MAX_VALUE] if none is
+    /// @return the monotonic time in nanoseconds at which the next timer is due, or
+    ///     [Long#MAX_VALUE] if there is none
     public long runDue() {
         driven = true;
         boolean worked;
@@ -168,7 +169,7 @@ public final class Shard implements Executor, AutoCloseable {
 
     private boolean runTasks() {
         for (int i = 0; i < TASKS_PER_ROUND; i++) {
-            // In turns, so that neither keeps the other waiting.
+            // Alternate between the queues, so that neither starves the other.
             var task = i % 2 == 0 ? next(looks, tasks) : next(tasks, looks);
             if (task == null) {
                 return i > 0;
@@ -187,8 +188,8 @@ public final class Shard implements Executor, AutoCloseable {
         return tasks.isEmpty() && looks.isEmpty();
     }
 
-    /// Runs `task` on the calling thread. What it throws goes where it would from the shard's own:
-    /// into the log, or to whoever drives.
+    /// Runs `task` on the calling thread, with the shard's exception handling: exceptions are
+    /// logged, or propagate if the shard is driven by [#runDue()].
     public void perform(Runnable task) {
         if (driven) {
             task.run();
@@ -213,8 +214,9 @@ public final class Shard implements Executor, AutoCloseable {
         return worked;
     }
 
-    /// Sleeps until a task arrives or the next timer is due. The flag is raised before the last
-    /// look at the queue, so a task that arrives in between is seen by one side or the other.
+    /// Sleeps until a task arrives or the next timer is due. `parked` is set before the final check
+    /// of the queues, so either this thread sees a concurrently added task or the submitter sees
+    /// the flag.
     private void park() {
         parked = true;
         if (isIdle() && !closing) {
@@ -231,8 +233,8 @@ public final class Shard implements Executor, AutoCloseable {
         parked = false;
     }
 
-    /// Runs what is queued, drops the timers and ends the thread. Waits for it unless called from
-    /// the shard itself.
+    /// Runs the queued tasks, discards the timers and stops the thread. Waits for the thread unless
+    /// called from it.
     @Override
     public void close() {
         closing = true;

@@ -4,7 +4,7 @@ import io.moldau.env.Clock;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// A fixed set of shards; what hashes alike lives on the same one.
+/// A fixed set of shards. Equal hashes map to the same shard.
 public final class Shards implements AutoCloseable {
     private final List<Shard> shards;
 
@@ -22,8 +22,8 @@ public final class Shards implements AutoCloseable {
         return new Shards(shards);
     }
 
-    /// Shards without threads of their own, for a simulation: whoever holds them runs what is due,
-    /// by [Shard#runDue()].
+    /// Creates shards without threads, for a simulation. The caller runs their tasks with
+    /// [Shard#runDue()].
     public static Shards driven(int count, String name, Clock clock) {
         return new Shards(
                 IntStream.range(0, count)
@@ -31,7 +31,7 @@ public final class Shards implements AutoCloseable {
                         .toList());
     }
 
-    /// The shard that owns everything with this hash.
+    /// Returns the shard that owns this hash.
     public Shard of(int hash) {
         int mixed = hash ^ (hash >>> 16);
         return shards.get(Math.floorMod(mixed, shards.size()));
@@ -41,8 +41,7 @@ public final class Shards implements AutoCloseable {
         return shards;
     }
 
-    /// For how long each has had something to do since its start, on average. May be called from
-    /// any thread.
+    /// Returns the average of the shards' total busy times. Thread-safe.
     public double busyNanos() {
         return shards.stream().mapToLong(Shard::busyNanos).average().orElse(0);
     }

@@ -3,7 +3,7 @@ package io.moldau.broker.shard;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// A task that a [Shard] will run later, unless it is cancelled before.
+/// A cancellable task that is scheduled on a [Shard].
 public final class Timer implements Comparable<Timer> {
     private final long dueNanos;
     private final long sequence;
@@ -23,12 +23,12 @@ public final class Timer implements Comparable<Timer> {
         return task.get() == null;
     }
 
-    /// The task, once; `null` if it was taken or cancelled.
+    /// Removes and returns the task, or returns null if it was already taken or cancelled.
     @Nullable Runnable take() {
         return task.getAndSet(null);
     }
 
-    /// Drops the task; nothing happens if it has run. May be called from any thread.
+    /// Cancels the task unless it has already run. Thread-safe.
     public void cancel() {
         task.set(null);
     }

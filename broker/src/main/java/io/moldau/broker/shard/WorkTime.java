@@ -3,12 +3,12 @@ package io.moldau.broker.shard;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// How long threads have worked for somebody. Where nobody wants to know it is null, and costs
-/// nothing.
+/// Accumulates the thread time spent on behalf of a client. Callers pass null when the time is not
+/// needed, which avoids reading the clock.
 public final class WorkTime {
     private final AtomicLong nanos = new AtomicLong();
 
-    /// To be given to [#end] by the same thread when the work is done.
+    /// Returns a start time, which the same thread passes to [#end] when the work is done.
     public static long begin(@Nullable WorkTime time) {
         return time == null ? 0 : System.nanoTime();
     }
@@ -19,7 +19,7 @@ public final class WorkTime {
         }
     }
 
-    /// What was spent since the last call.
+    /// Returns the time accumulated since the last call.
     public long takeNanos() {
         return nanos.getAndSet(0);
     }

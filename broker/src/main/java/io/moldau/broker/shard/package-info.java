@@ -1,8 +1,6 @@
-/// Threads that own what they touch.
+/// Single-threaded executors with timers, and the mapping from a hash to one of them.
 ///
-/// What lives here: single-threaded executors with timers, and the rule that maps a hash to one of
-/// them. What it may touch: the clock, nothing else. Who calls it: partitions and group
-/// coordinators, which live on a shard each.
+/// Each partition and group coordinator is confined to one shard, so its state needs no locks.
 @NullMarked
 package io.moldau.broker.shard;
 

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /// The replicas that this node's metadata has assigned to it and whose directories it has not
 /// deleted yet. A replica that is listed here and absent from later metadata was deleted or moved.
 ///
-/// The file lies beside the metadata log, so that both are copied, restored and lost together. It
-/// is written in the background; a missing entry only causes a directory to be set aside instead of
-/// deleted. Thread-safe.
+/// The file is stored next to the metadata log, so that both are copied, restored and lost
+/// together. It is written in the background; a missing entry only causes a directory to be marked
+/// as stray instead of deleted. Thread-safe.
 ///
 /// ```
 /// 1742                        index in the metadata log that the list is based on
@@ -34,10 +34,10 @@ public final class AssignedReplicas implements AutoCloseable {
     /// Changes within this time share one write.
     private static final long WRITE_DELAY_MS = 20;
 
-    /// A partition of one topic, whatever the topic's name.
+    /// Identifies a partition by topic id, independently of the topic name.
     record Id(Uuid topicId, int partition) {}
 
-    /// The metadata log on disk, before this start has appended to it.
+    /// The metadata log on disk, before this process has appended to it.
     public interface MetadataLog {
         boolean reaches(long index) throws IOException;
     }
@@ -57,15 +57,15 @@ public final class AssignedReplicas implements AutoCloseable {
         this.file = file;
     }
 
-    /// An empty list that is not stored.
+    /// Returns an empty list that is not persisted.
     public static AssignedReplicas inMemory() {
         return new AssignedReplicas(null);
     }
 
     /// Reads the list. It is discarded if it is corrupt or newer than the metadata log: a topic
-    /// that is missing from a shortened log was not deleted.
+    /// that is missing from a truncated log was not deleted.
     ///
-    /// @param directory of the metadata log
+    /// @param directory the directory of the metadata log
     public static AssignedReplicas open(Path directory, MetadataLog log) throws IOException {
         var file = directory.resolve(FILE);
         var assigned = new AssignedReplicas(file);
@@ -91,18 +91,18 @@ public final class AssignedReplicas implements AutoCloseable {
         return new Id(Uuid.fromString(fields[0]), Integer.parseInt(fields[1]));
     }
 
-    /// Durably, because the log will grow past the list's index again.
+    /// Deletes the file durably, because the metadata log will grow past the list's index again.
     private static AssignedReplicas discard(Path file, String reason) throws IOException {
         LOGGER.atWarn()
                 .addKeyValue("file", file)
                 .addKeyValue("reason", reason)
-                .log("list of assigned replicas discarded");
+                .log("discarded the list of assigned replicas");
         Files.delete(file);
         DurableFiles.sync(file.toAbsolutePath().getParent());
         return new AssignedReplicas(file);
     }
 
-    /// To be called before any replica of the image at `index` is added.
+    /// Must be called before any replica of the image at `index` is added.
     void onMetadata(long index) {
         metadataIndex = index;
     }
@@ -153,7 +153,7 @@ public final class AssignedReplicas implements AutoCloseable {
             LOGGER.atWarn()
                     .addKeyValue("file", file)
                     .setCause(e)
-                    .log("list of assigned replicas not written");
+                    .log("failed to write the list of assigned replicas");
         }
     }
 

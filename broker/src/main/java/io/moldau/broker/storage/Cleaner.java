@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the logs compacted that ask for it, the dirtiest first.
+/// Schedules log compaction, dirtiest log first.
 ///
-/// Every `log.cleaner.backoff.ms` each shard says which of its logs are worth it. A log is then
-/// compacted on a thread of its own, which asks the log's shard only for what to read and for
-/// putting each new segment in its place. There is no thread while there is nothing to do.
+/// Every `log.cleaner.backoff.ms`, each shard reports which of its logs are due. Each log is then
+/// compacted on a separate thread, which uses the log's shard only to select the segments and to
+/// swap in the cleaned ones. No cleaner thread exists while there is no work.
 public final class Cleaner implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Cleaner.class);
 
-    /// A log whose disk refused is left alone for so long.
+    /// How long a log is skipped after its compaction has failed.
     private static final long AFTER_FAILURE_MS = 300_000;
 
     private record Prospect(ManagedLog managed, double dirtyRatio) {}
@@ -55,7 +55,7 @@ public final class Cleaner implements AutoCloseable {
     private final Map<ManagedLog, Long> failedUntilMs = new HashMap<>();
     private boolean stopped;
 
-    /// @param logs of this node, as they come and go
+    /// @param logs a live view of this node's logs
     public Cleaner(
             Collection<? extends ManagedLog> logs,
             LogStore store,
@@ -83,7 +83,7 @@ public final class Cleaner implements AutoCloseable {
         return stopped;
     }
 
-    /// Asks every shard, and the last one to answer decides.
+    /// Collects candidates from every shard. The last shard to finish starts the compactions.
     private void survey() {
         var found = new ConcurrentLinkedQueue<Prospect>();
         var dirtiest = new DoubleAccumulator(Math::max, 0);
@@ -105,7 +105,7 @@ public final class Cleaner implements AutoCloseable {
 
     private void look(ManagedLog managed, Queue<Prospect> found, DoubleAccumulator dirtiest) {
         var log = managed.openLog();
-        // Compaction first takes room and then gives it back.
+        // Compaction needs additional disk space before it frees any.
         if (log == null
                 || !log.config().compacts()
                 || store.room(managed.name()) == Room.CRITICAL) {
@@ -145,7 +145,7 @@ public final class Cleaner implements AutoCloseable {
                 });
     }
 
-    @SuppressWarnings("CatchingUnchecked") // The log is told of, and left alone for a while.
+    @SuppressWarnings("CatchingUnchecked") // The failure is logged and compaction is retried later.
     private void clean(ManagedLog managed) {
         boolean done = false;
         try {
@@ -154,7 +154,7 @@ public final class Cleaner implements AutoCloseable {
             LOGGER.atDebug()
                     .addKeyValue("partition", managed.name())
                     .setCause(e)
-                    .log("not compacted");
+                    .log("compaction stopped");
         } catch (RuntimeException | Error e) {
             onFailed(managed, e);
         } finally {
@@ -163,7 +163,7 @@ public final class Cleaner implements AutoCloseable {
             }
         }
         if (done && !isStopped()) {
-            survey(); // There may be more to do, in this log or another.
+            survey(); // This or another log may need more compaction.
         }
     }
 
@@ -172,7 +172,7 @@ public final class Cleaner implements AutoCloseable {
                 .addKeyValue("partition", managed.name())
                 .addKeyValue("retryInMs", AFTER_FAILURE_MS)
                 .setCause(failure)
-                .log("log not compacted");
+                .log("compaction failed");
         synchronized (this) {
             failedUntilMs.put(managed, clock.wallMs() + AFTER_FAILURE_MS);
             tellUncleanable();
@@ -183,7 +183,7 @@ public final class Cleaner implements AutoCloseable {
         figures.onUncleanable(failedUntilMs.keySet().stream().map(ManagedLog::name).toList());
     }
 
-    /// One round with one log, on a thread of its own.
+    /// One compaction of one log. Runs on a cleaner thread.
     private final class Cleaning {
         private final ManagedLog managed;
         private @Nullable PartitionLog log;
@@ -192,7 +192,7 @@ public final class Cleaner implements AutoCloseable {
             this.managed = managed;
         }
 
-        /// Whether something was compacted.
+        /// Returns false if there was nothing to compact.
         boolean run() {
             var job =
                     ask(() -> {
@@ -226,7 +226,8 @@ public final class Cleaner implements AutoCloseable {
             }
         }
 
-        /// What is damaged is fetched again, a disk that refused is looked at.
+        /// Reports corruption, so that the records are replicated again, or a disk error, so that
+        /// the disk is checked.
         private boolean tell(UncheckedIOException refusal) {
             if (refusal instanceof DamagedLogException damaged) {
                 managed.onDamage(damaged.damage());
@@ -269,10 +270,10 @@ public final class Cleaner implements AutoCloseable {
                     .addKeyValue("bytesBefore", result.bytesBefore())
                     .addKeyValue("bytesAfter", result.bytesAfter())
                     .addKeyValue("ms", nanos / 1_000_000)
-                    .log("compacted");
+                    .log("compacted log");
         }
 
-        /// Asks something on the log's shard, and waits.
+        /// Runs a task on the log's shard and waits for the result.
         private <T> T ask(Supplier<T> question) {
             try {
                 return CompletableFuture.supplyAsync(question, managed.shard()).join();
@@ -282,7 +283,7 @@ public final class Cleaner implements AutoCloseable {
         }
     }
 
-    /// Returns when no log is being compacted any more. The shards must still be there.
+    /// Waits until all compactions have stopped. Must be called before the shards are closed.
     @Override
     public void close() {
         pace.stop();

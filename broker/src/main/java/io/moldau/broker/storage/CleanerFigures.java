@@ -5,12 +5,12 @@ import java.util.Collection;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/// How compaction fares, for those who watch it. Written by the cleaner, read by any thread.
+/// Compaction statistics. Written by the cleaner and read by any thread.
 public final class CleanerFigures {
-    /// The last compaction that ended.
+    /// The most recently completed compaction.
     ///
-    /// @param bufferPercent how much of the memory for keys it needed
-    /// @param recopyPercent how much of what it read it wrote again
+    /// @param bufferPercent the utilization of the dedupe buffer
+    /// @param recopyPercent the bytes written as a percentage of the original segments' size
     private record Last(double seconds, double bufferPercent, double recopyPercent) {}
 
     private volatile Last last = new Last(0, 0, 0);
@@ -19,14 +19,13 @@ public final class CleanerFigures {
     private volatile boolean surveyed;
     private volatile Set<TopicPartition> uncleanable = Set.of();
 
-    /// The logs were looked over.
+    /// Records a scan of all logs for compaction candidates.
     void onSurvey(double newMaxDirtyRatio, long nowNanos) {
         maxDirtyRatio = newMaxDirtyRatio;
         surveyedNanos = nowNanos;
         surveyed = true;
     }
 
-    /// A log was compacted.
     void onCleaned(LogCleaner.Result result, long mapBytes, long nanos) {
         last =
                 new Last(
@@ -51,17 +50,17 @@ public final class CleanerFigures {
         return last.recopyPercent();
     }
 
-    /// Of all logs that are compacted, the largest share that was not compacted yet.
+    /// Returns the highest dirty ratio of all compacted logs, in percent.
     public double maxDirtyPercent() {
         return 100 * maxDirtyRatio;
     }
 
-    /// Since the logs were last looked over; 0 before the first time.
+    /// Returns the time since the last scan for candidates, or 0 before the first.
     public long sinceSurveyMs(long nowNanos) {
         return surveyed ? (nowNanos - surveyedNanos) / 1_000_000 : 0;
     }
 
-    /// Logs that cannot be compacted, since something failed.
+    /// Returns the partitions that are skipped because their compaction failed.
     public Set<TopicPartition> uncleanable() {
         return uncleanable;
     }

@@ -4,14 +4,14 @@ import io.moldau.log.clean.LogCleaner;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/// How much may be compacted at once, how fast, and with how much memory.
+/// Concurrency, throughput and memory limits of log compaction.
 ///
-/// @param threads logs compacted at once
-/// @param backoffMs how often logs are looked over
-/// @param dedupeBytes for keys, all threads together
-/// @param ioBytes for reading and writing, all threads together
-/// @param loadFactor how full the memory for keys may get
-/// @param bytesPerSecond read and written, all threads together
+/// @param threads the maximum number of logs that are compacted concurrently
+/// @param backoffMs the interval between scans for logs to compact
+/// @param dedupeBytes the total dedupe buffer size of all threads
+/// @param ioBytes the total I/O buffer size of all threads
+/// @param loadFactor the maximum load factor of the dedupe buffer
+/// @param bytesPerSecond the total read and write rate of all threads
 public record CleanerLimits(
         int threads,
         long backoffMs,
@@ -22,7 +22,8 @@ public record CleanerLimits(
     private static final double LOAD_FACTOR_MIN = 0.1;
     private static final double LOAD_FACTOR_MAX = 0.95;
 
-    /// @param whole a setting's value by Kafka's name for it; likewise `number`
+    /// @param whole returns an integer setting by its Kafka name
+    /// @param number returns a floating-point setting by its Kafka name
     public static CleanerLimits read(
             ToLongFunction<String> whole, ToDoubleFunction<String> number) {
         return new CleanerLimits(
@@ -34,7 +35,8 @@ public record CleanerLimits(
                 number.applyAsDouble("log.cleaner.io.max.bytes.per.second"));
     }
 
-    /// What one thread may use. The heap belongs to others as well.
+    /// Returns the memory limits of one thread. The dedupe buffers together use at most a quarter
+    /// of the heap.
     LogCleaner.Memory perThread() {
         long affordable = Math.min(dedupeBytes, Runtime.getRuntime().maxMemory() / 4);
         int sharers = Math.max(1, threads);

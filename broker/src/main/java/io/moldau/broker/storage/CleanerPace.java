@@ -6,7 +6,7 @@ import io.moldau.log.clean.Pace;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleSupplier;
 
-/// Keeps all cleaners together below so many bytes per second, and stops them. Any thread.
+/// Limits the total I/O rate of all cleaner threads, and stops them at shutdown. Thread-safe.
 final class CleanerPace implements Pace {
     private static final long NAP_NANOS_MAX = 50_000_000;
 
@@ -32,14 +32,14 @@ final class CleanerPace implements Pace {
             LockSupport.parkNanos(this, Math.min(until - clock.monotonicNanos(), NAP_NANOS_MAX));
         }
         if (stopped) {
-            throw new CleaningStoppedException("the node stops");
+            throw new CleaningStoppedException("the node is shutting down");
         }
     }
 
-    /// Until when these bytes last.
+    /// Accounts for the bytes and returns the time until which the caller must wait.
     private synchronized long pay(int bytes) {
         double nanos = bytes / bytesPerSecond.getAsDouble() * 1e9;
-        // Time in which nothing was read is not saved up.
+        // Idle time does not accumulate as credit.
         long from = Math.max(paidUntilNanos, clock.monotonicNanos());
         paidUntilNanos = from + (long) Math.min(nanos, 1e15);
         return paidUntilNanos;

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What one data directory needs every few seconds, on threads that may wait for its disk:
-/// checkpoints, and the removal of old files. That has a thread of its own while there is something
-/// to remove, for it takes its time.
+/// Writes the checkpoints of one data directory and deletes its old files, on threads that may
+/// block on the disk. Deletion is throttled, so it runs on a separate thread, which exists only
+/// while there are files to delete.
 final class DirectoryUpkeep implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DirectoryUpkeep.class);
     private static final long ENDS_WITHIN_MS = 5_000;
 
-    /// A replica that was killed starts with a high watermark that is not older.
+    /// The maximum age of the checkpointed high watermark with which a killed replica restarts.
     private static final long EVERY_MS = 5_000;
 
     private final LogStore store;
@@ -60,12 +60,12 @@ final class DirectoryUpkeep implements AutoCloseable {
                 tend(this::sweep);
             }
         } catch (InterruptedException e) {
-            LOGGER.atDebug().setCause(e).log("upkeep ends");
+            LOGGER.atDebug().setCause(e).log("data directory maintenance interrupted");
         }
     }
 
     private void tend(Consumer<LogDirectory> step) {
-        Tasks.runSafely(() -> store.tend(directory, step), LOGGER, "data directory not tended");
+        Tasks.runSafely(() -> store.tend(directory, step), LOGGER, "data directory maintenance failed");
     }
 
     private long nowMs() {
@@ -80,7 +80,7 @@ final class DirectoryUpkeep implements AutoCloseable {
         }
     }
 
-    /// What was not removed yet goes after the next start.
+    /// Stops the threads. The remaining files are deleted after the next start.
     @Override
     public void close() {
         closing.countDown();

@@ -2,12 +2,12 @@ package io.moldau.broker.storage;
 
 import java.util.concurrent.Executor;
 
-/// Runs what waits for one data directory's disk, so that no partition's thread has to.
+/// Runs tasks that block on one data directory's disk, so that shard threads do not have to.
 @FunctionalInterface
 public interface DiskThreads extends Executor, AutoCloseable {
-    /// Waits for what is under way.
+    /// Waits for the submitted tasks to finish.
     @Override
     default void close() {
-        // Whoever has no threads of its own has nothing to wait for.
+        // An executor without threads has nothing to wait for.
     }
 }

@@ -4,8 +4,9 @@ import io.moldau.log.LogName;
 import io.moldau.metadata.ClusterImage;
 import org.apache.kafka.common.Uuid;
 
-/// What becomes of a partition directory that is not open. This is the only place that decides to
-/// delete one: the metadata must have assigned the replica to this node, and no longer do so.
+/// The action to take for a partition directory that is not open. This is the only place that
+/// decides to delete one: the metadata must have assigned the replica to this node, and no longer
+/// do so.
 sealed interface Disposition {
     record Keep() implements Disposition {}
 
@@ -13,7 +14,7 @@ sealed interface Disposition {
 
     record SetAside(String reason) implements Disposition {}
 
-    /// @param latestEpoch the latest leader epoch in the log; -1 if it is not to be compared
+    /// @param latestEpoch the latest leader epoch in the log; -1 to skip the comparison
     static Disposition of(
             LogName log,
             int latestEpoch,
@@ -27,7 +28,8 @@ sealed interface Disposition {
                         && topic.hasPartition(index)
                         && topic.partitions().get(index).replicas().contains(nodeId);
         if (log.topicId().equals(Uuid.ZERO_UUID)) {
-            // The log directory decides when it opens the log, by whether it was ever flushed.
+            // The log directory decides when it opens the log, based on whether the log was ever
+            // flushed.
             return isAssigned ? new Keep() : new SetAside("its topic id is missing or corrupt");
         }
         boolean wasAssigned = assigned.contains(new AssignedReplicas.Id(log.topicId(), index));
@@ -41,7 +43,7 @@ sealed interface Disposition {
             return new SetAside("its topic id belongs to topic " + owner.name());
         }
         if (isAssigned) {
-            // Otherwise its later records would be taken for corrupt, and truncated.
+            // If the log were kept, its later records would be treated as corrupt and truncated.
             return latestEpoch > owner.partitions().get(index).leaderEpoch()
                     ? new SetAside("it has a later leader epoch than the metadata")
                     : new Keep();

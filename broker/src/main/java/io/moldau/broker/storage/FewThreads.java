@@ -6,7 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Takes no more than a few of the threads that others need, too. Any thread.
+/// Runs tasks on a shared executor, using at most a fixed number of its threads at a time.
+/// Thread-safe.
 final class FewThreads implements Executor {
     private final Executor threads;
     private final int most;
@@ -30,7 +31,8 @@ final class FewThreads implements Executor {
         proceed();
     }
 
-    /// Each task stands in line anew, behind those of others.
+    /// Submits each task separately, so that it queues after the tasks of the executor's other
+    /// users.
     private void proceed() {
         try {
             threads.execute(() -> {

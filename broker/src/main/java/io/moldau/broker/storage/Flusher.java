@@ -5,19 +5,19 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// The threads that wait for a disk, so that no partition's thread has to: a few per data
-/// directory.
+/// A small thread pool per data directory for operations that block on the disk, so that shard
+/// threads do not have to.
 ///
-/// A partition has at most one flush under way; appends that arrive meanwhile share the next one
-/// (group commit). Partitions that wait at the same time share, too: a journal commits once for all
-/// syncs that it finds waiting, which is why one thread would be too few.
+/// A partition has at most one flush in progress; appends that arrive meanwhile share the next one
+/// (group commit). The pool has several threads because a file system journal commits once for all
+/// concurrent fsyncs, so different partitions also share a commit.
 final class Flusher implements DiskThreads {
     private static final int SYNCS_AT_ONCE = 8;
 
     private final ExecutorService threads;
 
     Flusher(String name) {
-        // They end when idle: most set-ups never flush before they stop.
+        // Idle threads exit, because most configurations never flush before shutdown.
         var pool =
                 new ThreadPoolExecutor(
                         SYNCS_AT_ONCE,

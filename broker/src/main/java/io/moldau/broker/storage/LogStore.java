@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The data directories of this node, and which of them holds which partition.
+/// Manages this node's data directories and the assignment of partitions to them.
 ///
-/// A new partition goes to the directory that holds the fewest, of those that work and have room. A
-/// directory that fails takes its own partitions with it and no others.
+/// A new partition goes to the online directory with the best free space level and, among those,
+/// the fewest partitions. The failure of a directory affects only its own partitions.
 public final class LogStore implements LogProvider, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogStore.class);
 
-    /// The directory's other threads are for those who wait for a flush.
+    /// Leaves the directory's other threads available for flushes.
     private static final int OPENINGS_AT_ONCE = 4;
 
     private final List<Place> places;
@@ -68,7 +68,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
             }
         }
 
-        /// @throws UncheckedIOException it cannot be used
+        /// @throws UncheckedIOException if the directory is offline
         LogDirectory logs() {
             return logsOf(dir);
         }
@@ -85,12 +85,12 @@ public final class LogStore implements LogProvider, AutoCloseable {
         return logs;
     }
 
-    /// @param directories at least one of which works
+    /// @param directories at least one must be online
     public LogStore(List<DataDir> directories) {
         this(directories, AssignedReplicas.inMemory());
     }
 
-    /// @param assigned as the node's previous process left it
+    /// @param assigned the list that the node's previous process wrote
     public LogStore(List<DataDir> directories, AssignedReplicas assigned) {
         this(
                 directories,
@@ -98,7 +98,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
                 directory -> new Flusher("flush-" + directory.root().getFileName()));
     }
 
-    /// @param threadsOf the threads that wait for a directory's disk
+    /// @param threadsOf creates the executor for a directory's blocking operations
     public LogStore(List<DataDir> directories, Function<DataDir, DiskThreads> threadsOf) {
         this(directories, AssignedReplicas.inMemory(), threadsOf);
     }
@@ -111,8 +111,8 @@ public final class LogStore implements LogProvider, AutoCloseable {
         places = directories.stream().map(dir -> new Place(dir, threadsOf.apply(dir))).toList();
     }
 
-    /// Compares the directories on disk with the metadata that the node starts with, see
-    /// [Disposition]. To be called before any log is opened.
+    /// Compares the directories on disk with the metadata that the node starts with; see
+    /// [Disposition]. Must be called before any log is opened.
     public void reconcile(int nodeId, ClusterImage image) {
         assigned.onMetadata(image.appliedIndex());
         var found = new ArrayList<Found>();
@@ -135,7 +135,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
 
     /// A partition directory on disk.
     private record Found(Place place, LogDirectory logs, LogName name) {
-        /// Of two directories of one partition, the first in this order is used.
+        /// If a partition has two directories, the first in this order is used.
         static final Comparator<Found> PREFERRED_FIRST =
                 Comparator.<Found, Boolean>comparing(
                                 log -> log.name.topicId().equals(Uuid.ZERO_UUID))
@@ -166,7 +166,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
     }
 
     /// While a directory is offline, a partition that is not in the others is assumed to be there.
-    /// Created anew elsewhere it would be empty, and could make its followers truncate.
+    /// If it were recreated elsewhere, it would be empty and could make its followers truncate.
     private void expectAssigned(int nodeId, ClusterImage image) {
         var offline = places.stream().filter(place -> place.dir.logs() == null).findFirst();
         var current = new HashSet<AssignedReplicas.Id>();
@@ -182,17 +182,17 @@ public final class LogStore implements LogProvider, AutoCloseable {
             }
         }
         current.forEach(assigned::add);
-        if (offline.isEmpty()) { // Otherwise some deletions are still to be carried out.
+        if (offline.isEmpty()) { // Otherwise some deletions are still pending.
             assigned.retain(current);
         }
     }
 
-    /// To be called for each later image, before a log is opened or deleted because of it.
+    /// Must be called for each later image, before a log is opened or deleted because of it.
     public void onMetadata(ClusterImage image) {
         assigned.onMetadata(image.appliedIndex());
     }
 
-    /// How many stray partition directories there are. Any thread.
+    /// Returns the number of stray partition directories. Thread-safe.
     public int strayCount() {
         return places.stream()
                 .map(place -> place.dir.logs())
@@ -210,7 +210,6 @@ public final class LogStore implements LogProvider, AutoCloseable {
         return place == null ? null : place.dir;
     }
 
-    /// Those that a directory holds.
     List<TopicPartition> partitionsIn(DataDir directory) {
         return placeOf.entrySet().stream()
                 .filter(entry -> entry.getValue().dir.equals(directory))
@@ -222,7 +221,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
         recovery = newRecovery;
     }
 
-    /// What is done about an unclean stop. Any thread.
+    /// Returns the state of the recovery after an unclean shutdown. Thread-safe.
     public Recovery recovery() {
         return recovery;
     }
@@ -245,18 +244,18 @@ public final class LogStore implements LogProvider, AutoCloseable {
         try {
             place = placeOf.computeIfAbsent(name, _ -> emptiest());
         } catch (UncheckedIOException refused) {
-            LOGGER.atDebug().addKeyValue("partition", name).setCause(refused).log("not opened");
+            LOGGER.atDebug().addKeyValue("partition", name).setCause(refused).log("failed to select a data directory for the log");
             done.run();
             return;
         }
         place.openers.execute(() -> {
-            openAhead(place, name, topicId, config, isWanted);
+            preload(place, name, topicId, config, isWanted);
             done.run();
         });
     }
 
-    @SuppressWarnings("CatchingUnchecked") // Whoever uses the log meets the same.
-    private static void openAhead(
+    @SuppressWarnings("CatchingUnchecked") // The next caller of open gets the same error.
+    private static void preload(
             Place place,
             TopicPartition name,
             Uuid topicId,
@@ -265,7 +264,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
         try {
             place.logs().openAhead(name, topicId, config, isWanted);
         } catch (RuntimeException | Error e) {
-            LOGGER.atDebug().addKeyValue("partition", name).setCause(e).log("not opened ahead");
+            LOGGER.atDebug().addKeyValue("partition", name).setCause(e).log("failed to preload log");
         }
     }
 
@@ -278,7 +277,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
                                         .thenComparingInt(p -> p.partitions))
                         .orElseThrow(() ->
                                 new UncheckedIOException(
-                                        new IOException("no data directory can be used")));
+                                        new IOException("no data directory is online")));
         place.partitions++;
         return place;
     }
@@ -314,12 +313,13 @@ public final class LogStore implements LogProvider, AutoCloseable {
         repairs.incrementAndGet();
     }
 
-    /// How often damage was found in a log. Any thread.
+    /// Returns the number of times that corruption was detected in a log. Thread-safe.
     public long damagesFound() {
         return damages.get();
     }
 
-    /// How often a damaged log was cut, to be fetched again. Any thread.
+    /// Returns the number of times that a corrupt log was truncated in order to be replicated
+    /// again. Thread-safe.
     public long repairsBegun() {
         return repairs.get();
     }
@@ -328,12 +328,12 @@ public final class LogStore implements LogProvider, AutoCloseable {
         scrubbedBytes.addAndGet(bytes);
     }
 
-    /// How much of closed segments was read to see whether it is as it was written. Any thread.
+    /// Returns the number of segment bytes that the scrubber has verified. Thread-safe.
     public long scrubbedBytes() {
         return scrubbedBytes.get();
     }
 
-    /// How compaction fares. Any thread.
+    /// Returns the compaction statistics. Thread-safe.
     public CleanerFigures cleaning() {
         return cleaning;
     }
@@ -356,8 +356,8 @@ public final class LogStore implements LogProvider, AutoCloseable {
         forget(name);
     }
 
-    /// Of a partition that is deleted while its directory is offline the files go when it is back
-    /// and the node starts again.
+    /// If a partition is deleted while its directory is offline, its files are deleted at the first
+    /// start at which the directory is online again.
     @Override
     public void forget(TopicPartition name) {
         var place = placeOf.remove(name);
@@ -366,7 +366,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
                 place.partitions--;
                 check(
                         place.partitions >= 0,
-                        "%s partitions are left in a data directory",
+                        "partition count of a data directory is negative: %s",
                         place.partitions);
             }
         }
@@ -380,7 +380,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
         }
     }
 
-    /// Much may have been flushed: the checkpoint that says so follows, on a thread that may wait.
+    /// Writes a checkpoint in the background if one is due after this flush.
     @Override
     public void onFlushed(TopicPartition name) {
         var place = placeOf.get(name);
@@ -396,12 +396,13 @@ public final class LogStore implements LogProvider, AutoCloseable {
     }
 
     private static void checkpointIfDue(LogDirectory logs) {
-        if (logs.checkpointDue()) { // Others may have asked for the same.
+        if (logs.checkpointDue()) { // Another flush may have triggered the checkpoint already.
             logs.checkpoint();
         }
     }
 
-    /// Does something for a directory that works. On a thread that may wait for its disk.
+    /// Runs a maintenance step if the directory is online, and reports disk errors to the
+    /// directory. May block on the disk.
     void tend(DataDir directory, Consumer<LogDirectory> step) {
         if (!directory.isOnline()) {
             return;
@@ -412,19 +413,18 @@ public final class LogStore implements LogProvider, AutoCloseable {
             LOGGER.atWarn()
                     .addKeyValue("directory", directory)
                     .setCause(refused)
-                    .log("data directory not tended");
+                    .log("data directory maintenance failed");
             switch (directory.troubleOf(refused)) {
                 case FULL -> directory.onFull();
                 case FAILED -> directory.suspect();
                 case TOO_MANY_FILES -> {
-                    // The next round will do.
+                    // The next run retries.
                 }
             }
         }
     }
 
-    /// Waits for flushes and recoveries under way. The directories are closed by whoever opened
-    /// them.
+    /// Waits for the flushes and recoveries in progress. The caller closes the directories.
     @Override
     public void close() {
         recovery.close();
@@ -432,7 +432,7 @@ public final class LogStore implements LogProvider, AutoCloseable {
             var logs = place.dir.logs();
             if (logs != null) {
                 logs.workOn(
-                        Runnable::run); // They are closed next, which waits for the disk anyway.
+                        Runnable::run); // Closing the directory blocks anyway.
             }
             place.flusher.close();
         }

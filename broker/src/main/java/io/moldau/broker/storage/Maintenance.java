@@ -12,12 +12,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What time brings for logs: rolling, retention and flushing. Works through the logs of a shard in
-/// small steps, so that requests pass in between; what data directories need is done beside the
-/// shards.
+/// Runs the time-based maintenance of logs: segment rolling, retention and flushing. Each shard
+/// processes its logs in small steps, so that requests can run in between. Data directory
+/// maintenance runs on separate threads.
 ///
-/// Segments of a topic grow old together. Giving them up costs a log a few files and syncs, and
-/// many logs at once would take the processors from clients: so a rest follows each such log.
+/// The segments of a topic's partitions tend to expire together. Deleting them costs each log
+/// several file operations and fsyncs, and doing so for many logs at once would take CPU time from
+/// requests. The scheduler therefore pauses after each log that deleted segments.
 public final class Maintenance implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Maintenance.class);
     private static final int LOGS_PER_STEP = 16;
@@ -37,7 +38,7 @@ public final class Maintenance implements AutoCloseable {
         this.directories = directories;
     }
 
-    /// @param logs of this node, as they come and go
+    /// @param logs a live view of this node's logs
     /// @param checkEveryMs `log.retention.check.interval.ms`
     /// @param checkpointEveryMs `log.flush.offset.checkpoint.interval.ms`
     public static Maintenance start(
@@ -54,7 +55,8 @@ public final class Maintenance implements AutoCloseable {
                                 new DirectoryUpkeep(store, directory, clock, checkpointEveryMs))
                         .toList();
         var maintenance = new Maintenance(logs, checkEveryMs, directories);
-        // The first round opens, and after a crash recovers, what no client has asked for yet.
+        // The first round opens the logs that no client has used yet, and recovers them after a
+        // crash.
         shards.all().forEach(shard -> shard.execute(() -> maintenance.round(shard)));
         return maintenance;
     }
@@ -62,7 +64,7 @@ public final class Maintenance implements AutoCloseable {
     private void round(Shard shard) {
         var due = new ArrayDeque<ManagedLog>();
         logs.stream().filter(log -> log.shard().equals(shard)).forEach(due::add);
-        // All rests together delay a round by half an interval at most.
+        // The pauses together delay a round by at most half an interval.
         long restMs = Math.min(REST_MS_MAX, checkEveryMs / 2 / Math.max(1, due.size()));
         step(shard, due, restMs);
     }
@@ -84,10 +86,10 @@ public final class Maintenance implements AutoCloseable {
         }
     }
 
-    /// Returns whether segments went.
+    /// Returns true if segments were deleted.
     private static boolean maintain(ManagedLog log) {
         var went = new AtomicBoolean();
-        Tasks.runSafely(() -> went.set(log.maintain()), LOGGER, "maintenance of a log failed");
+        Tasks.runSafely(() -> went.set(log.maintain()), LOGGER, "log maintenance failed");
         return went.get();
     }
 

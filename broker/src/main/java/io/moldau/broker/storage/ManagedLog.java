@@ -8,8 +8,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// A partition's log, as those see it who look after all logs of a node. Its names and its shard
-/// may be asked for by any thread, all else on that shard only.
+/// A partition's log as seen by the node-wide background tasks. Any thread may read the name, topic
+/// id and shard; unless noted, all other methods must run on that shard.
 public interface ManagedLog {
     TopicPartition name();
 
@@ -17,25 +17,25 @@ public interface ManagedLog {
 
     Shard shard();
 
-    /// Null while it is not open.
+    /// Returns the log, or null if it is not open.
     @Nullable PartitionLog openLog();
 
-    /// Asks the log something, opened if it was not; `onFailure` is the answer when it cannot be
-    /// read.
+    /// Applies a function to the log, opening it if necessary. Returns `onFailure` if the log
+    /// cannot be read.
     <T extends @Nullable Object> T ask(Function<PartitionLog, T> question, T onFailure);
 
-    /// Records below it are committed; only while the log is open.
+    /// Returns the high watermark. Valid only while the log is open.
     long highWatermark();
 
-    /// Rolls, flushes and deletes what time has come for. Returns whether segments went.
+    /// Rolls, flushes and deletes segments that are due. Returns true if segments were deleted.
     boolean maintain();
 
-    /// Some of its bytes are not what was written.
+    /// Reports corruption in the log.
     void onDamage(LogDamage damage);
 
-    /// The disk refused in the middle of something: the log is given up, and recovered later.
+    /// Reports a disk error during an operation. The log is closed and recovered later.
     void fail(RuntimeException cause);
 
-    /// It was recovered after an unclean stop. Any thread.
+    /// Called after the log was recovered from an unclean shutdown. Thread-safe.
     void onRecovered();
 }

@@ -22,17 +22,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recovers a node's logs after an unclean stop, some of each data directory at once, and tells how
-/// far it has come.
+/// Recovers a node's logs after an unclean shutdown, on several threads per data directory, and
+/// reports the progress.
 ///
-/// A replica of several takes no part before its log is recovered. One that is alone serves whoever
-/// comes: its log is then recovered at once, out of turn. The shards do nothing else of it, so that
-/// partitions with little to read do not wait for those with much, and these come last.
+/// A replica of a replicated partition stays offline until its log is recovered. A sole replica
+/// does not wait for its turn: the first request recovers its log immediately. The shards do no
+/// other recovery work, and the logs with the most unflushed data are recovered last, so that small
+/// partitions do not wait for large ones.
 public final class Recovery implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Recovery.class);
     private static final long TELL_EVERY_MS = 5_000;
 
-    /// Nothing to do.
+    /// An instance with no logs to recover.
     public static final Recovery NONE = new Recovery(Clock.system(), 0, _ -> LogConfig.defaults());
 
     private final Clock clock;
@@ -45,7 +46,7 @@ public final class Recovery implements AutoCloseable {
     private volatile long bytes;
     private volatile boolean stopped;
 
-    /// What is to be done in one directory.
+    /// The recovery queue and threads of one data directory.
     private static final class Work {
         final DataDir directory;
         final LogDirectory logs;
@@ -69,10 +70,11 @@ public final class Recovery implements AutoCloseable {
         this.beganNanos = clock.monotonicNanos();
     }
 
-    /// Finds out which logs were not closed in order; they are awaited from now on, until [#begin].
+    /// Finds the logs that were not closed cleanly. They count as pending from now on; [#begin]
+    /// starts their recovery.
     ///
     /// @param threadsPerDirectory `num.recovery.threads.per.data.dir`
-    /// @param configOf settings of a topic's logs, by its name
+    /// @param configOf returns the log configuration for a topic name
     public static Recovery of(
             LogStore store,
             Clock clock,
@@ -90,19 +92,20 @@ public final class Recovery implements AutoCloseable {
         return recovery;
     }
 
-    /// Whether the partition's log is still to be recovered. Any thread.
+    /// Returns true if the partition's log has not been recovered yet. Thread-safe.
     public boolean awaits(TopicPartition name) {
         return awaiting.containsKey(name);
     }
 
-    /// The partition is none of this node's any more; another one may come by its name. Any thread.
+    /// Removes a partition that is no longer assigned to this node, so that a new partition of the
+    /// same name does not count as pending. Thread-safe.
     public void forget(TopicPartition name) {
         awaiting.remove(name);
     }
 
-    /// Begins, on threads of its own.
+    /// Starts the recovery on background threads.
     ///
-    /// @param logs of this node
+    /// @param logs this node's logs
     public void begin(Map<TopicPartition, ? extends ManagedLog> logs) {
         awaiting.keySet().retainAll(Set.copyOf(logs.keySet()));
         if (awaiting.isEmpty()) {
@@ -126,13 +129,13 @@ public final class Recovery implements AutoCloseable {
             LOGGER.atInfo()
                     .addKeyValue("bytes", bytes)
                     .addKeyValue("ms", elapsedMs())
-                    .log("logs recovered after an unclean stop");
+                    .log("recovered logs after an unclean shutdown");
         } catch (InterruptedException e) {
-            LOGGER.atDebug().setCause(e).log("recovery ends");
+            LOGGER.atDebug().setCause(e).log("log recovery interrupted");
         }
     }
 
-    /// Little comes first. Returns how much all of it is.
+    /// Sorts the queue by the bytes to recover, smallest first, and returns their total.
     private static long sort(Work work) {
         var sizes = new HashMap<ManagedLog, Long>();
         work.queue.forEach(log -> sizes.put(log, work.logs.bytesToRecover(log.name())));
@@ -157,13 +160,13 @@ public final class Recovery implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("CatchingUnchecked") // The logs behind it in the queue wait for this thread.
+    @SuppressWarnings("CatchingUnchecked") // This thread must continue with the remaining logs.
     private void recover(Work work, ManagedLog log) {
         var name = log.name();
         try {
             work.logs.openAhead(name, log.topicId(), configOf.apply(name.topic()));
-        } catch (RuntimeException | Error e) { // Whoever uses the log meets the same.
-            LOGGER.atWarn().addKeyValue("partition", name).setCause(e).log("log not recovered");
+        } catch (RuntimeException | Error e) { // The next open gets the same error.
+            LOGGER.atWarn().addKeyValue("partition", name).setCause(e).log("failed to recover log");
         } finally {
             awaiting.remove(name);
             log.onRecovered();
@@ -175,13 +178,13 @@ public final class Recovery implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - beganNanos);
     }
 
-    /// How many logs of a directory are still to be recovered. Any thread.
+    /// Returns the number of logs in the directory that have not been recovered yet. Thread-safe.
     public int logsLeft(DataDir directory) {
         return (int)
                 awaiting.values().stream().filter(work -> work.directory.equals(directory)).count();
     }
 
-    /// How far it has come; empty when all logs are there. Any thread.
+    /// Describes the progress, or returns an empty string if all logs are recovered. Thread-safe.
     public String sentence() {
         long logs = left.getCount();
         if (logs == 0) {
@@ -193,11 +196,11 @@ public final class Recovery implements AutoCloseable {
                         ? ""
                         : ", about %s s left"
                                 .formatted(elapsedMs() * (bytes - done) / done / 1_000 + 1);
-        return "Logs are recovered after an unclean stop: %s to go, %s of %s MB read%s."
+        return "Recovering logs after an unclean shutdown: %s remaining, %s of %s MB read%s."
                 .formatted(logs, done >> 20, bytes >> 20, about);
     }
 
-    /// Waits for the logs that are being read; the others are recovered at the next start.
+    /// Waits for the recoveries in progress. The remaining logs are recovered at the next start.
     @Override
     public void close() {
         stopped = true;

@@ -20,11 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads all closed segments from time to time, slowly, since a disk does not tell what it has
-/// forgotten. Beside the shards: they only hand out what is to be read.
+/// Periodically reads all flushed segments at a limited rate, to detect silent corruption. The
+/// reads run on a separate thread; the shards only select what to read and apply the result.
 ///
-/// How far it has come stands in each data directory, so that a node that starts again goes on from
-/// there.
+/// The progress is saved in each data directory, so that scrubbing resumes after a restart.
 public final class Scrubber implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Scrubber.class);
     private static final int CHUNK_BYTES = 256 * 1024;
@@ -53,9 +52,9 @@ public final class Scrubber implements AutoCloseable {
         this.notedAtNanos = clock.monotonicNanos();
     }
 
-    /// @param managed logs of this node, as they come and go
-    /// @param everyMs `log.scrub.interval.ms`: from the end of a round to the next; negative for
-    ///   none
+    /// @param managed a live view of this node's logs
+    /// @param everyMs `log.scrub.interval.ms`: the delay between the end of one round and the next;
+    ///     negative disables scrubbing
     /// @param bytesPerSecond `log.scrub.bytes.per.second`
     public static Scrubber start(
             Collection<? extends ManagedLog> managed,
@@ -81,7 +80,7 @@ public final class Scrubber implements AutoCloseable {
                 delayMs = Math.max(1, nextMs);
             }
         } catch (RejectedExecutionException | InterruptedException stopping) {
-            LOGGER.atDebug().setCause(stopping).log("scrub ends");
+            LOGGER.atDebug().setCause(stopping).log("log scrubbing stopped");
         }
     }
 
@@ -89,7 +88,7 @@ public final class Scrubber implements AutoCloseable {
         return closing.await(delayMs, TimeUnit.MILLISECONDS);
     }
 
-    /// Reads a directory through, if it is time to. Returns when it will be.
+    /// Scrubs the directory if a round is due. Returns the delay until the next round.
     private long tend(DataDir directory) throws InterruptedException {
         var logs = directory.logs();
         if (logs == null || !directory.isOnline()) {
@@ -103,7 +102,7 @@ public final class Scrubber implements AutoCloseable {
         return dueInMs;
     }
 
-    /// Reads what the round has not read yet. False when the node stops.
+    /// Scrubs the rest of the current round. Returns false if the node is shutting down.
     boolean round(DataDir directory, LogDirectory logs) throws InterruptedException {
         var begin = logs.scrubPosition();
         var here =
@@ -132,7 +131,7 @@ public final class Scrubber implements AutoCloseable {
                 LOGGER.atWarn()
                         .addKeyValue("partition", log.name())
                         .setCause(refused)
-                        .log("not scrubbed");
+                        .log("failed to scrub log");
                 return true;
             }
             store.onScrubbed(last.sizeBytes());
@@ -143,7 +142,8 @@ public final class Scrubber implements AutoCloseable {
         return true;
     }
 
-    /// @param now otherwise not more often than some seconds apart
+    /// @param now true to save immediately; otherwise the position is saved at most every few
+    ///     seconds
     private void note(LogDirectory logs, ScrubPosition position, boolean now) {
         long nowNanos = clock.monotonicNanos();
         if (!now && nowNanos - notedAtNanos < NOTE_EVERY_NANOS) {
@@ -153,7 +153,7 @@ public final class Scrubber implements AutoCloseable {
         try {
             logs.noteScrub(position);
         } catch (UncheckedIOException refused) {
-            LOGGER.atDebug().setCause(refused).log("where the scrub is was not written down");
+            LOGGER.atDebug().setCause(refused).log("failed to save the scrub position");
         }
     }
 
@@ -166,7 +166,7 @@ public final class Scrubber implements AutoCloseable {
                     .orTimeout(1, TimeUnit.MINUTES)
                     .join();
         } catch (CompletionException busy) {
-            LOGGER.atDebug().setCause(busy).log("not scrubbed now");
+            LOGGER.atDebug().setCause(busy).log("failed to start scrubbing a log; skipping it in this round");
             return null;
         }
     }
@@ -184,7 +184,7 @@ public final class Scrubber implements AutoCloseable {
         }
     }
 
-    /// Returns false when the node stops.
+    /// Returns false if the node is shutting down.
     private boolean read(ScrubTicket ticket) throws InterruptedException {
         long pauseMs = Math.max(1, CHUNK_BYTES * 1_000L / bytesPerSecond);
         while (ticket.read(CHUNK_BYTES)) {

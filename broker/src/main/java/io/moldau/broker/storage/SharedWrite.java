@@ -4,20 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/// A write to a disk that serves all who asked for it before it began. Any thread.
+/// Coalesces write requests: one write serves all requests made before it started. Thread-safe.
 final class SharedWrite {
     private final Executor disk;
     private final Runnable write;
     private List<Runnable> waiting = new ArrayList<>();
     private boolean underWay;
 
-    /// @param disk runs what may wait
+    /// @param disk an executor whose tasks may block
     SharedWrite(Executor disk, Runnable write) {
         this.disk = disk;
         this.write = write;
     }
 
-    /// @param done told when a write is over that began later than now, whatever became of it
+    /// @param done runs when a write that started after this call has finished, whether or not it
+    ///     succeeded
     void ask(Runnable done) {
         synchronized (this) {
             waiting.add(done);

@@ -1,10 +1,11 @@
-/// A node's logs together: where they lie, and what is done for all of them.
+/// Placement and background maintenance of all logs of a node.
 ///
-/// What lives here: which data directory holds which partition, which partition directories are
-/// deleted or set aside, recovery after an unclean stop, flush threads, retention, compaction, the
-/// scrub, checkpoints and the removal of old files. What it may touch: the log, the disks, the
-/// metadata image and the shards; a partition only as a [ManagedLog]. Who calls it: the partitions,
-/// for their own log; `broker.app`, which starts what runs by itself.
+/// Covers the assignment of partitions to data directories, the deletion of partition directories
+/// or their conversion to strays, recovery after an unclean shutdown, flush threads, retention,
+/// compaction, scrubbing, checkpoints and the deletion of old files.
+///
+/// This package sees a partition only as a [ManagedLog]. Partitions call it for their own logs, and
+/// `broker.app` starts its background tasks.
 @NullMarked
 package io.moldau.broker.storage;
 

@@ -54,7 +54,7 @@ class DataDirTest {
         assertThat(dir.problem()).isEmpty();
     }
 
-    /// A second between two looks is long for a fast producer.
+    /// A fast producer can write a lot in the second between two checks.
     @Test
     void whatIsWrittenCountsBeforeTheNextLook() {
         disk.setUsable(1_500_000);
@@ -65,7 +65,7 @@ class DataDirTest {
         dir.onWritten(200_000);
 
         assertThat(dir.room()).isEqualTo(Room.LOW);
-        assertThat(lookAfter(10)).isFalse(); // There is room after all: nobody had been told.
+        assertThat(lookAfter(10)).isFalse(); // LOW was a false estimate and never reported.
         assertThat(dir.room()).isEqualTo(Room.ENOUGH);
     }
 
@@ -145,7 +145,7 @@ class DataDirTest {
         assertThat(dir.isOnline()).isTrue();
     }
 
-    /// Some file systems have other errors for it.
+    /// Some file systems report a full disk with other errors.
     @Test
     void anUnknownErrorOnADiskWithNothingLeftIsWantOfRoom() {
         var refusal = new UncheckedIOException(new IOException("Structure needs cleaning"));

@@ -16,7 +16,8 @@ final class DiskWatchTest {
 
     @TempDir Path folder;
 
-    /// A disk that others filled in a node's first seconds ended it at the quorum's next election.
+    /// Without a reserve, a disk that fills up in a node's first seconds halts the node at the next
+    /// quorum election.
     @Test
     void aNodeOfSeveralHoldsItsReserveFromItsFirstLookOn() {
         // when

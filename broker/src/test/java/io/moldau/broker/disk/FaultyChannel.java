@@ -9,7 +9,7 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 
-/// A file of a [FaultyDisk].
+/// A file channel of a [FaultyDisk].
 final class FaultyChannel extends FileChannel {
     private final FaultyDisk disk;
     private final Path path;

@@ -12,13 +12,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
-/// The machine's file system, some folders of which do not work, or say that they are full.
+/// Wraps the real file system and injects errors, such as I/O failures or a full disk, in selected
+/// directories.
 public final class FaultyDisk implements Disk {
     public static final String BROKEN = SystemError.INPUT_OUTPUT.sentence();
     public static final String FULL = SystemError.NO_SPACE.sentence();
     public static final String TOO_MANY = SystemError.TOO_MANY_FILES.sentence();
 
-    /// What writes is refused by an error in place of an exception.
+    /// Makes writes throw an [Error] instead of an exception.
     public static final String MISSING_LIBRARY = "no library in java.library.path";
 
     private final Disk real = Disk.system();
@@ -27,12 +28,12 @@ public final class FaultyDisk implements Disk {
     private volatile long usable = 1L << 40;
     private volatile Consumer<Order> witness = _ -> {};
 
-    /// What the disk was told to do, and by which thread.
+    /// A disk operation and the thread that called it.
     ///
-    /// @param what the method of [Disk] or [FileChannel]
+    /// @param what the name of the [Disk] or [FileChannel] method
     public record Order(String thread, String what, Path path) {}
 
-    /// Is told of every order from now on, before it is carried out.
+    /// Sets an observer that is called before each operation.
     public void observe(Consumer<Order> newWitness) {
         witness = newWitness;
     }
@@ -41,8 +42,8 @@ public final class FaultyDisk implements Disk {
         witness.accept(new Order(Thread.currentThread().getName(), what, path));
     }
 
-    /// Everything under `folder` is refused with these words from now on; what is open already only
-    /// where it is written or flushed.
+    /// Makes operations under `folder` fail with the given message. On files that are already open,
+    /// reads still succeed.
     public void refuse(Path folder, String words) {
         faults.put(folder, words);
     }
@@ -51,7 +52,7 @@ public final class FaultyDisk implements Disk {
         faults.remove(folder);
     }
 
-    /// Whoever opens a file with records under `folder` waits from now on.
+    /// Blocks threads that open a `.log` file under `folder` until [#letGo].
     public void hold(Path folder) {
         held.put(folder, new CountDownLatch(1));
     }

@@ -52,7 +52,7 @@ class WatermarksTest {
         assertThat(Watermarks.of(0, GIB).after(Room.ENOUGH, 0)).isEqualTo(Room.ENOUGH);
     }
 
-    /// Whatever came before: what a disk with so little room is fit for is bounded both ways.
+    /// Regardless of the history, the latest free space bounds the level in both directions.
     @Property
     void theLastFigureBoundsWhatIsTaken(
             @ForAll @Size(min = 1, max = 20) List<@IntRange(max = 200) Integer> usable) {

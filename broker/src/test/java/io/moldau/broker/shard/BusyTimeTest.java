@@ -32,12 +32,12 @@ class BusyTimeTest {
         assertThat(busy.nanos(START + 50)).isEqualTo(3 + 10);
     }
 
-    /// A disk that lets the thread wait within a task is no rest.
+    /// Time that a task spends blocked on a disk counts as busy.
     @Test
     void aShardIsBusyFromATaskToItsEnd() {
         var now = new AtomicLong();
         try (var shards = Shards.start(1, "test", clock(now))) {
-            // Waits: time passes, and it is no busier for that.
+            // Wait until the shard is idle: the clock advances, but the busy time does not.
             await().until(() -> {
                 double before = shards.busyNanos();
                 now.addAndGet(1_000);

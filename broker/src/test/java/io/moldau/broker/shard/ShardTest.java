@@ -40,7 +40,7 @@ class ShardTest {
                 .containsExactlyElementsOf(IntStream.range(0, 1_000).boxed().toList());
     }
 
-    /// A library that is not there throws an error and no exception.
+    /// A missing native library causes an Error, not an exception.
     @Test
     void goesOnAfterATaskThatThrows() {
         // given
@@ -108,14 +108,14 @@ class ShardTest {
             for (int i = 0; i < 3; i++) {
                 shard.execute(() -> seen.add("task"));
             }
-            shard.look(() -> seen.add("look"));
-            shard.look(() -> seen.add("look"));
+            shard.look(() -> seen.add("query"));
+            shard.look(() -> seen.add("query"));
             shard.execute(all::countDown);
         });
 
         // then
         assertThat(await(all)).isTrue();
-        assertThat(seen).containsExactly("task", "look", "task", "look", "task");
+        assertThat(seen).containsExactly("task", "query", "task", "query", "task");
     }
 
     private static boolean await(CountDownLatch latch) {

@@ -24,12 +24,12 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/// The logs of one node on their shards, all of whose records are committed.
+/// The logs of one node with their shards. All appended records count as committed.
 final class LogsFixture implements AutoCloseable {
     private static final Uuid TOPIC = new Uuid(7, 11);
     private static final int EPOCH = 0;
 
-    /// Retention has taken segments from a log.
+    /// Records that retention deleted segments of a log.
     record Deletion(Shard shard, long atNanos) {}
 
     final Clock clock = Clock.system();
@@ -91,7 +91,7 @@ final class LogsFixture implements AutoCloseable {
             });
         }
 
-        /// As a replica does: the shard hands it out and goes on.
+        /// Flushes like a replica does: the fsync runs outside the shard thread.
         void flushAside() {
             var ticket = ask(PartitionLog::beginFlush);
             ticket.sync();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What is done for logs by themselves, and on which threads.
+/// Tests background log maintenance and the threads on which it runs.
 class MaintenanceTest {
     private static final int OFTEN_MS = 10;
     private static final long LARGE_BYTES = 50L << 20;
@@ -57,8 +57,8 @@ class MaintenanceTest {
         await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(5)).until(holds);
     }
 
-    /// All partitions of a shard wait for what its thread waits for: a segment of 1 GB is half a
-    /// second on its way out of the page cache, a sync may last as long.
+    /// A blocked shard thread delays all its partitions. Deleting a 1 GB segment takes half a
+    /// second to evict it from the page cache, and an fsync may take as long.
     @ParameterizedTest
     @ValueSource(strings = {"delete", "compact"})
     void aShardOnlyReadsAndWritesAndBeginsSegments(String policy) {
@@ -71,7 +71,7 @@ class MaintenanceTest {
                         .with("retention.bytes", "1000")
                         .with("file.delete.delay.ms", "0");
         var log = fixture.create("orders", 1, config).getFirst();
-        log.append(LogsFixture.batch("key", "the first one opens everything"));
+        log.append(LogsFixture.batch("key", "the first append opens all files"));
 
         // when
         try (var _ = maintenance();
@@ -96,7 +96,8 @@ class MaintenanceTest {
         var name = order.path().getFileName().toString();
         return switch (order.what()) {
             case "read", "write" -> true;
-            // The next segment's files are new, and so is what lies there by their names: nothing.
+            // A roll creates the next segment's files and deletes leftovers of the same names, of
+            // which there are none.
             case "open", "create", "exists", "size", "delete" ->
                     name.endsWith(".log") || name.endsWith("index");
             default -> false;

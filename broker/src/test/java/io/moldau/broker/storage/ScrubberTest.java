@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two partitions of ten segments each, all flushed.
+/// Uses two partitions with ten flushed segments each.
 class ScrubberTest {
     private static final int SEGMENTS = 10;
     private static final int NO_PAUSE = Integer.MAX_VALUE;
@@ -62,7 +62,7 @@ class ScrubberTest {
         assertThat(scrubbedSegments()).isEqualTo(2 * SEGMENTS);
     }
 
-    /// A node that starts again every day would never come to its last partitions otherwise.
+    /// Otherwise a node that restarts daily would never scrub its last partitions.
     @Test
     void goesOnWhereAnEarlierProcessWas() throws Exception {
         // given

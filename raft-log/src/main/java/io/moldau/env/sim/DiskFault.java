@@ -1,17 +1,19 @@
 package io.moldau.env.sim;
 
-/// What a [SimDisk] may do beyond what it does anyhow. Everything here is allowed to a real disk
-/// and its file system; damage, which is not, is inflicted by its own methods.
+/// Optional behaviors of a [SimDisk]. A correct disk and file system may show all of them.
+/// Corruption, which they may not cause, is injected by methods of [SimDisk].
 public enum DiskFault {
-    /// A crash keeps any of the unsynced writes to a file, rather than the oldest ones.
+    /// A crash preserves an arbitrary subset of a file's unsynced writes, instead of the oldest
+    /// ones.
     REORDERED_WRITES,
 
-    /// A crash keeps any sectors of a write, rather than its beginning.
+    /// A crash preserves arbitrary sectors of a write, instead of a prefix.
     TORN_SECTORS,
 
-    /// Each directory is synced for itself, rather than the journal of all of them.
+    /// Syncing a directory makes only that directory durable, instead of committing the whole
+    /// journal.
     SEPARATE_DIRECTORIES,
 
-    /// Reads and writes carry fewer bytes than were asked for.
+    /// Reads and writes may transfer fewer bytes than requested.
     SHORT_TRANSFERS
 }

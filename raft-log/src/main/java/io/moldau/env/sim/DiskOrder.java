@@ -1,7 +1,7 @@
 package io.moldau.env.sim;
 
-/// What a disk is told to do besides reading and writing. A disk that is deaf to some of it (see
-/// [SimDisk#deafTo]) stands for a program that forgot to ask.
+/// A disk operation other than a read or write. Ignoring one (see [SimDisk#deafTo]) simulates a
+/// program that omits the call.
 public enum DiskOrder {
     FORCE,
     TRUNCATE,

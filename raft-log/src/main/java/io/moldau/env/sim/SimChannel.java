@@ -10,7 +10,8 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 
-/// An open file of a [SimDisk]: positional reads and writes only, until the crash.
+/// An open file of a [SimDisk]. Supports only positional reads and writes, and is closed by a
+/// crash.
 final class SimChannel extends FileChannel {
     private final SimDisk disk;
     private final Path path;
@@ -64,11 +65,11 @@ final class SimChannel extends FileChannel {
 
     @Override
     protected void implCloseChannel() {
-        // Nothing is held.
+        // There are no resources to release.
     }
 
     private static UnsupportedOperationException notNeeded() {
-        return new UnsupportedOperationException("a log reads and writes by position");
+        return new UnsupportedOperationException("only positional reads and writes are supported");
     }
 
     @Override

@@ -19,12 +19,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A disk in memory, and an adversary as far as it is told to be one.
+/// An in-memory disk with configurable fault injection.
 ///
-/// At a crash of the machine it forgets what a real one may forget. Of a file that was not synced
-/// some of the latest writes are lost, the first lost one leaves a torn piece or zeros. Of names
-/// that were not synced a number of the latest changes is undone, in order, as a journalling file
-/// system does. [DiskFault] says what it may do besides. The seed decides. One thread at a time.
+/// A machine crash loses what a real disk may lose. Some of the latest unsynced writes to each file
+/// are lost, and the first lost write may leave a partial write or zeros. Some of the latest
+/// unsynced directory changes are undone, in order, as in a journaling file system. [DiskFault]
+/// enables further behaviors. All choices derive from the seed. Not thread-safe.
 public final class SimDisk implements Disk {
     private static final long PLENTY = 1L << 40;
 
@@ -46,26 +46,26 @@ public final class SimDisk implements Disk {
         this.random = new Random(seed);
     }
 
-    /// From now on it may do this, too.
+    /// Enables a fault from now on.
     public SimDisk with(DiskFault fault) {
         faults.add(fault);
         return this;
     }
 
-    /// It hears such orders, says yes and does nothing.
+    /// Makes the matching operations report success without having any effect.
     public SimDisk deafTo(BiPredicate<DiskOrder, Path> orders) {
         deaf = orders;
         return this;
     }
 
-    /// Makes a directory that has been there for ever.
+    /// Creates a directory that is already durable.
     public SimDisk mount(Path directory) {
         createDirectories(directory);
         commit(_ -> true);
         return this;
     }
 
-    /// The machine goes down and comes up again. Open files and locks are gone.
+    /// Simulates a machine crash and restart. Closes all files and releases all locks.
     public void crash() {
         ordersUntilPowerCut = Integer.MAX_VALUE;
         if (faults.contains(DiskFault.SEPARATE_DIRECTORIES)) {
@@ -97,56 +97,58 @@ public final class SimDisk implements Disk {
             switch (node) {
                 case SimFile file -> action.accept(file);
                 case SimFolder below -> eachFile(below, action);
-                default -> throw new IllegalStateException("a directory holds " + node);
+                default -> throw new IllegalStateException("unexpected directory entry: " + node);
             }
         }
     }
 
-    /// The process dies, the machine does not: what was written is there.
+    /// Simulates a process crash. Written data is preserved.
     public void kill() {
         generation++;
         locked.clear();
     }
 
-    /// Reads show what the platter has, but for what it has not got yet.
+    /// Evicts the page cache, so that reads return the durable content. Skips files with unsynced
+    /// writes.
     public void evict() {
         eachFile(root, SimFile::evict);
     }
 
-    /// Bit rot.
+    /// Corrupts one byte by flipping the bits in `mask`.
     public void flip(Path path, long position, int mask) {
         file(path).flip(position, mask);
     }
 
-    /// So much more can be written; what comes then is written in part and refused.
+    /// Sets the free space. A write that exceeds it may be partly applied, and then fails.
     public void setFreeBytes(long bytes) {
         freeBytes = bytes;
     }
 
-    /// There is room again.
+    /// Restores the default free space.
     public void clean() {
         freeBytes = PLENTY;
     }
 
-    /// The next `count` syncs of a file fail, and what they were about may never arrive.
+    /// Makes the next `count` file syncs fail. The data that they covered may never become durable.
     public void failSyncs(int count) {
         syncsToFail = count;
     }
 
-    /// The next `count` writes to files with such a name never reach the platter, whatever syncs
-    /// say.
+    /// Makes the next `count` writes to files with this suffix never become durable, although syncs
+    /// succeed.
     public void loseWrites(int count, String ending) {
         writesToLose = count;
         strayEnding = ending;
     }
 
-    /// The next `count` writes to files with such a name land elsewhere in their file.
+    /// Makes the next `count` writes to files with this suffix go to a wrong position in the file.
     public void misdirectWrites(int count, String ending) {
         writesToMisdirect = count;
         strayEnding = ending;
     }
 
-    /// The power fails once `orders` more changes were made; until [#crash] nothing works.
+    /// Simulates a power failure after `orders` more modifications. All further modifications fail
+    /// until [#crash].
     public void cutPowerAfter(int orders) {
         ordersUntilPowerCut = orders;
     }
@@ -155,10 +157,10 @@ public final class SimDisk implements Disk {
         return ordersUntilPowerCut <= 0;
     }
 
-    /// To be called before anything changes.
+    /// Must be called before each modification.
     private void checkPower() throws IOException {
         if (ordersUntilPowerCut <= 0) {
-            throw new IOException("the power is cut");
+            throw new IOException("simulated power failure");
         }
         if (ordersUntilPowerCut < Integer.MAX_VALUE) {
             ordersUntilPowerCut--;
@@ -181,16 +183,16 @@ public final class SimDisk implements Disk {
         return deaf.test(order, path);
     }
 
-    /// How many of `wanted` bytes go at once.
+    /// Returns how many of the `wanted` bytes one read or write transfers.
     int transfer(int wanted) {
         return wanted > 1 && faults.contains(DiskFault.SHORT_TRANSFERS) && random.nextInt(4) == 0
                 ? 1 + random.nextInt(wanted)
                 : wanted;
     }
 
-    /// How many of `wanted` bytes there is room for.
+    /// Allocates space for a write and returns how many of the `wanted` bytes fit.
     ///
-    /// @param grows by how much the file grows if all of them are written
+    /// @param grows the growth of the file if all bytes are written
     int roomFor(int wanted, long grows) throws IOException {
         checkPower();
         if (grows <= freeBytes) {
@@ -210,7 +212,8 @@ public final class SimDisk implements Disk {
         freeBytes += bytes;
     }
 
-    /// Where a write to `position` lands.
+    /// Returns the position at which a write to `position` is persisted, or -1 if the write is
+    /// lost.
     int landingOf(Path path, long position) {
         if (!path.toString().endsWith(strayEnding)) {
             return (int) position;
@@ -247,7 +250,7 @@ public final class SimDisk implements Disk {
 
     private @Nullable Object node(Path path) {
         Object at = root;
-        var text = path.toString(); // Far cheaper to take apart than the path.
+        var text = path.toString(); // Much cheaper to split than a Path.
         for (int from = path.isAbsolute() ? 1 : 0; from < text.length(); ) {
             if (!(at instanceof SimFolder folder)) {
                 return null;

@@ -9,22 +9,23 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/// A file's content as the process sees it, and as the platter has it.
+/// A simulated file, with its cached content and its durable content.
 final class SimFile {
     private static final int SECTOR_BYTES = 512;
 
-    /// One write, or a change of size, that the platter has not got yet.
+    /// A write or truncation that is not durable yet.
     ///
-    /// @param bytes null for a change of size to `position`
-    /// @param landsAt where the bytes really go: `position` on an honest disk, -1 for nowhere
-    @SuppressWarnings("ArrayRecordComponent") // Never compared, and nobody else's.
+    /// @param bytes null for a truncation to `position`
+    /// @param landsAt where the bytes are persisted: `position` unless the write is misdirected, or
+    ///     -1 if it is lost
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or shared.
     private record Change(int position, byte @Nullable [] bytes, int landsAt) {
         int end() {
             return bytes == null ? position : position + bytes.length;
         }
     }
 
-    /// Bytes that grow in steps, so that appending does not copy what is there.
+    /// A byte array that grows geometrically, so that most appends do not copy it.
     private static final class Image {
         byte[] bytes;
         int size;
@@ -78,7 +79,7 @@ final class SimFile {
         return count;
     }
 
-    /// Takes `count` bytes of the source.
+    /// Writes `count` bytes from the source.
     ///
     /// @param landsAt see [Change]
     void write(ByteBuffer source, long position, int count, int landsAt) {
@@ -101,7 +102,7 @@ final class SimFile {
         unsynced.clear();
     }
 
-    /// What a failed sync was about is clean in the cache from now on, whether or not it arrived.
+    /// Fails a sync. The affected pages are marked clean, whether or not they were persisted.
     void failSync(Random random) throws IOException {
         unsynced.removeIf(change -> {
             if (random.nextBoolean()) {
@@ -112,14 +113,15 @@ final class SimFile {
         throw SystemError.INPUT_OUTPUT.exception();
     }
 
-    /// The cache gives up what it need not keep: reads show what the platter has.
+    /// Drops the cached content unless it is dirty, so that reads return the durable content.
     void evict() {
         if (unsynced.isEmpty()) {
             content = durable.copy();
         }
     }
 
-    /// Rot is on the platter; the cache shows it, for the test's sake.
+    /// Corrupts the durable content, and the cached content too, so that a test sees it
+    /// immediately.
     void flip(long position, int mask) {
         content.bytes[(int) position] ^= (byte) mask;
         if (position < durable.size) {
@@ -127,7 +129,7 @@ final class SimFile {
         }
     }
 
-    /// Keeps some of the unsynced changes, and perhaps pieces of others.
+    /// Persists some of the unsynced changes, and possibly parts of others.
     void crash(Random random, boolean reordered, boolean sectors) {
         int kept = random.nextInt(unsynced.size() + 1);
         boolean prefix = !reordered || random.nextInt(3) == 0;
@@ -146,7 +148,8 @@ final class SimFile {
         unsynced.clear();
     }
 
-    /// A piece of a write, with or without zeros, or what stood there, in place of the rest.
+    /// Persists part of a write. The rest of its range holds zeros or the previous content, or is
+    /// missing.
     private void tear(Change change, Random random, boolean sectors) {
         int length = change.bytes().length;
         if (!sectors) {

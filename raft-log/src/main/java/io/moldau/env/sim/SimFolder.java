@@ -3,13 +3,14 @@ package io.moldau.env.sim;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A directory's entries as the process sees them, and as the platter has them. An entry is a
-/// [SimFile] or a [SimFolder].
+/// A simulated directory, with its cached entries and its durable entries. An entry is a [SimFile]
+/// or a [SimFolder].
 final class SimFolder {
     Map<String, Object> entries = new TreeMap<>();
     private final Map<String, Object> durable = new TreeMap<>();
 
-    /// One change of names that happens as a whole: `gone` goes, `made` comes. Either may be null.
+    /// An atomic change that removes the entry `gone` and adds the entry `made`. Either may be
+    /// null.
     record Change(SimFolder folder, String gone, String made, Object node) {
         void carryOut() {
             apply(folder.entries);
@@ -29,7 +30,7 @@ final class SimFolder {
         }
     }
 
-    /// What is not durable is forgotten, here and below.
+    /// Recursively discards the changes that are not durable.
     void crash() {
         entries = new TreeMap<>(durable);
         for (var node : entries.values()) {

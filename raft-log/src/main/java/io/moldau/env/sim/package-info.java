@@ -1,7 +1,7 @@
-/// The same world, seeded and hostile: a disk that forgets what was not flushed.
+/// A seeded in-memory disk that injects faults and loses unflushed data in a crash.
 ///
-/// What lives here: disks in memory. What it may touch: `env`, and no file, thread or clock. Who
-/// calls it: tests, and the simulator that ships as `moldau chaos sim`; no broker does.
+/// It uses no real file, thread or clock. It serves the tests and `moldau chaos sim`; a broker
+/// never uses it.
 @NullMarked
 package io.moldau.env.sim;
 

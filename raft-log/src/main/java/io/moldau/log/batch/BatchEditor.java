@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
-/// The changes that a broker makes to a checked batch before it enters the log.
+/// The changes that a broker makes to a validated batch before appending it.
 public final class BatchEditor {
     private static final int COPY_BYTES = 16 * 1024;
 
     private BatchEditor() {}
 
-    /// Sets the header's time: the broker's for all records, or the producer's own maximum should
-    /// the header have been wrong about it.
+    /// Sets the header's max timestamp and timestamp type: either to the log append time, or to the
+    /// actual maximum of the records if the producer's header was wrong.
     public static void stampTime(ByteBuffer batch, long maxTimestampMs, boolean appendTime) {
         int at = batch.position();
         if (BatchLayout.maxTimestamp(batch, at) == maxTimestampMs
@@ -24,10 +24,10 @@ public final class BatchEditor {
         BatchLayout.sealChecksum(batch, at, batch.remaining());
     }
 
-    /// The same records under another codec, in a buffer of their own. The header stays, but for
-    /// codec, length and checksum.
+    /// Returns a new buffer with the same records, compressed with another codec. The header is
+    /// unchanged except for the codec, length and CRC.
     ///
-    /// @throws CodecMissingException this process cannot use it
+    /// @throws CodecMissingException if the codec is unavailable in this process
     public static ByteBuffer recompressed(ByteBuffer batch, Compression codec) {
         Codecs.require(codec.type().id);
         int at = batch.position();
@@ -41,7 +41,7 @@ public final class BatchEditor {
                 sink.write(chunk, 0, count);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // Memory does not fail; a codec might.
+            throw new UncheckedIOException(e); // Only the codec can fail; the output is in memory.
         } finally {
             reader.close();
         }

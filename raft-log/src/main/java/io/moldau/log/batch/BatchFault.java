@@ -3,13 +3,13 @@ package io.moldau.log.batch;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Why a batch may not enter the log, in Kafka's error code and a sentence for the client.
+/// The reason why a batch is rejected: a Kafka error code and a message for the client.
 ///
-/// @param records the records that are to blame; empty when it is the batch as a whole
+/// @param records the invalid records; empty if the error applies to the whole batch
 public record BatchFault(Errors error, String message, List<RecordFault> records) {
-    /// One record that may not enter.
+    /// An invalid record.
     ///
-    /// @param index its place in the batch, from 0
+    /// @param index its zero-based index in the batch
     public record RecordFault(int index, String message) {}
 
     static BatchFault of(Errors error, String message) {

@@ -3,40 +3,40 @@ package io.moldau.log.batch;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Where the fields of a record batch v2 are, read and written in place.
+/// Reads and writes the fields of a v2 record batch in place.
 ///
 /// ```
-///  0 base offset          i64 | stamped by the broker, outside the checksum
-///  8 length               i32 | of all that follows this field
-/// 12 leader epoch         i32 | stamped by the broker, outside the checksum
+///  0 base offset          i64 | assigned by the broker, not covered by the CRC
+///  8 length               i32 | of everything after this field
+/// 12 leader epoch         i32 | assigned by the broker, not covered by the CRC
 /// 16 magic                i8  | 2
-/// 17 CRC-32C              u32 | of all that follows this field
+/// 17 CRC-32C              u32 | of everything after this field
 /// 21 attributes           i16 | 0-2 codec, 3 append time, 4 transactional, 5 control, 6 horizon
 /// 23 last offset delta    i32
-/// 27 base timestamp       i64 | with bit 6 the time from which on tombstones may go
+/// 27 base timestamp       i64 | the delete horizon if bit 6 is set
 /// 35 max timestamp        i64
-/// 43 producer id          i64 | -1 when not idempotent
+/// 43 producer id          i64 | -1 if not idempotent
 /// 51 producer epoch       i16
 /// 53 base sequence        i32
 /// 57 record count         i32
-/// 61 records                  | compressed as one block, or plain
+/// 61 records                  | compressed as one block, or uncompressed
 /// ```
 ///
-/// Every method takes the buffer and the index at which the batch begins, and moves neither
-/// position nor limit. Offsets are big-endian, as buffers are unless told otherwise.
+/// Every method takes the buffer and the index at which the batch starts, and changes neither its
+/// position nor its limit. Fields are big-endian, the default order of a buffer.
 public final class BatchLayout {
-    /// Base offset and length, which the length field does not count.
+    /// The size of the base offset and length fields, which the length does not include.
     public static final int PREFIX_BYTES = 12;
 
-    /// A batch without its records.
+    /// The size of a batch without records.
     public static final int HEADER_BYTES = 61;
 
     public static final byte MAGIC = 2;
 
-    /// Producer id of a batch that is not idempotent.
+    /// The producer id of a batch that is not idempotent.
     public static final long NO_PRODUCER_ID = -1;
 
-    /// Time stamp of a record that has none.
+    /// The timestamp of a record that has none.
     public static final long NO_TIMESTAMP = -1;
 
     static final int CODEC_MASK = 0x07;
@@ -64,7 +64,8 @@ public final class BatchLayout {
         return buffer.getLong(at);
     }
 
-    /// The whole batch in bytes, as its length field says; negative or tiny when that is garbage.
+    /// Returns the total size of the batch according to its length field. May be negative or too
+    /// small if that field is corrupt.
     public static long sizeBytes(ByteBuffer buffer, int at) {
         return (long) buffer.getInt(at + LENGTH_AT) + PREFIX_BYTES;
     }
@@ -101,7 +102,8 @@ public final class BatchLayout {
         return (attributes(buffer, at) & CONTROL_FLAG) != 0;
     }
 
-    /// Whether the base timestamp says from when on tombstones and markers here may go (KIP-534).
+    /// Returns true if the base timestamp is the delete horizon, after which the batch's tombstones
+    /// and transaction markers may be removed (KIP-534).
     public static boolean hasDeleteHorizon(ByteBuffer buffer, int at) {
         return (attributes(buffer, at) & DELETE_HORIZON_FLAG) != 0;
     }
@@ -138,14 +140,13 @@ public final class BatchLayout {
         return buffer.getInt(at + RECORD_COUNT_AT);
     }
 
-    /// Gives the batch its place in the log. The checksum does not cover these fields.
+    /// Sets the base offset and leader epoch. The CRC does not cover these fields.
     public static void stamp(ByteBuffer buffer, int at, long baseOffset, int leaderEpoch) {
         buffer.putLong(at, baseOffset);
         buffer.putInt(at + LEADER_EPOCH_AT, leaderEpoch);
     }
 
-    /// A batch that holds these offsets and nothing else, as compaction leaves it of records that
-    /// are gone.
+    /// Returns an empty batch that covers the given offsets, like those that compaction leaves.
     public static ByteBuffer withoutRecords(long baseOffset, long lastOffset, int leaderEpoch) {
         var batch = ByteBuffer.allocate(HEADER_BYTES);
         putSizeBytes(batch, 0, HEADER_BYTES);
@@ -159,7 +160,7 @@ public final class BatchLayout {
         return batch;
     }
 
-    /// Sets what the header says of time; the checksum is stale until [#sealChecksum].
+    /// Sets the max timestamp and timestamp type. The CRC is stale until [#sealChecksum].
     static void putMaxTimestamp(ByteBuffer buffer, int at, long timestampMs, boolean appendTime) {
         int attributes = attributes(buffer, at) & ~APPEND_TIME_FLAG;
         int flagged = appendTime ? attributes | APPEND_TIME_FLAG : attributes;
@@ -167,7 +168,7 @@ public final class BatchLayout {
         buffer.putLong(at + MAX_TIMESTAMP_AT, timestampMs);
     }
 
-    /// Stamps the time from which on tombstones and markers here may go.
+    /// Sets the delete horizon and its attribute flag.
     static void putDeleteHorizon(ByteBuffer buffer, int at, long horizonMs) {
         buffer.putShort(at + ATTRIBUTES_AT, (short) (attributes(buffer, at) | DELETE_HORIZON_FLAG));
         buffer.putLong(at + BASE_TIMESTAMP_AT, horizonMs);
@@ -190,12 +191,12 @@ public final class BatchLayout {
         buffer.putInt(at + LENGTH_AT, sizeBytes - PREFIX_BYTES);
     }
 
-    /// Writes the checksum of what the batch now holds.
+    /// Recomputes and writes the CRC.
     public static void sealChecksum(ByteBuffer buffer, int at, int sizeBytes) {
         buffer.putInt(at + CRC_AT, computeCrc(buffer, at, sizeBytes));
     }
 
-    /// The checksum that the header ought to carry.
+    /// Computes the CRC of the batch's current content.
     public static int computeCrc(ByteBuffer buffer, int at, int sizeBytes) {
         var crc = new CRC32C();
         crc.update(buffer.slice(at + ATTRIBUTES_AT, sizeBytes - ATTRIBUTES_AT));

@@ -3,12 +3,12 @@ package io.moldau.log.batch;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// The records of one batch in an array: where they are when they are plain, in memory of its own
-/// when they are compressed. Belongs to one thread, and is used for one batch after the other.
+/// Exposes the records of one batch as a range of an array: in place if they are uncompressed,
+/// otherwise in a decompression buffer. Reused for consecutive batches. Not thread-safe.
 public final class BatchPayload {
     private static final int FIRST_BYTES = 64 * 1024;
 
-    /// A batch that needed more does not keep it for the next one.
+    /// A decompression buffer that has grown beyond this size is not reused.
     private static final int KEPT_BYTES_MAX = 8 << 20;
 
     private final RecordReader reader = new RecordReader();
@@ -17,9 +17,9 @@ public final class BatchPayload {
     private int from;
     private int to;
 
-    /// Makes the batch at index `at` of a heap buffer readable.
+    /// Opens the batch at index `at` of a heap buffer.
     ///
-    /// @throws MalformedBatchException the codec does not recognise its own format
+    /// @throws MalformedBatchException if the batch cannot be decompressed
     public void open(ByteBuffer batch, int at, int sizeBytes) {
         if (BatchLayout.codec(batch, at) == 0) {
             bytes = batch.array();

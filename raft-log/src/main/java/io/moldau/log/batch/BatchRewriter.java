@@ -8,12 +8,13 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
-/// Writes a batch anew with some of its records, or with none.
+/// Rewrites a batch with a subset of its records, which may be empty.
 ///
-/// Base offset, last offset, leader epoch, producer, sequence, flags and codec stay; so do the
-/// records' own bytes, unless the base timestamp they count from changes. Belongs to one thread.
+/// Preserves the base offset, last offset, leader epoch, producer, sequence and flags, and the
+/// codec unless the batch becomes empty. Records are copied unchanged unless the base timestamp
+/// changes. Not thread-safe.
 ///
-/// [#begin], [#add] for each record that stays, [#finish].
+/// Call [#begin], then [#add] for each retained record, then [#finish].
 public final class BatchRewriter {
     private static final int FIRST_BYTES = 64 * 1024;
     private static final int VARLONG_BYTES_MAX = 10;
@@ -26,7 +27,7 @@ public final class BatchRewriter {
     private long shiftMs;
     private long maxDelta;
 
-    /// @param shift added to each record's time stamp delta
+    /// @param shift added to each record's timestamp delta
     public void begin(long shift) {
         length = 0;
         count = 0;
@@ -34,7 +35,7 @@ public final class BatchRewriter {
         maxDelta = Long.MIN_VALUE;
     }
 
-    /// Keeps the record of which `reader` has just told, where it lies in `bytes`.
+    /// Retains the current record of `reader`, which reads from `bytes`.
     public void add(byte[] bytes, RecordReader reader) {
         maxDelta = Math.max(maxDelta, reader.timestampDelta());
         count++;
@@ -76,10 +77,10 @@ public final class BatchRewriter {
         records[length++] = (byte) zigzag;
     }
 
-    /// The batch at index `at` with the records that were kept. Good until the next [#begin].
+    /// Returns the batch at index `at` with only the retained records. The result is valid until
+    /// the next [#begin].
     ///
-    /// @param horizonMs from when on its tombstones may go, if that is to be stamped now; negative
-    ///   otherwise
+    /// @param horizonMs the delete horizon to set; negative to set none
     public ByteBuffer finish(ByteBuffer original, int at, long horizonMs) {
         var batch = count == 0 ? emptied(original, at) : filled(original, at);
         if (horizonMs >= 0) {
@@ -96,7 +97,7 @@ public final class BatchRewriter {
         try (var sink = codec.wrapForOutput(compressed, BatchLayout.MAGIC)) {
             sink.write(records, 0, length);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // Memory does not fail; a codec might.
+            throw new UncheckedIOException(e); // Only the codec can fail; the output is in memory.
         }
         var batch = compressed.buffer().duplicate().flip();
         BatchLayout.putSizeBytes(batch, 0, batch.remaining());
@@ -108,7 +109,7 @@ public final class BatchRewriter {
         return batch;
     }
 
-    /// The header alone: it holds the place of the last sequence, or of the last offset.
+    /// Returns only the header, which preserves the last sequence and the last offset.
     private static ByteBuffer emptied(ByteBuffer original, int at) {
         var batch = ByteBuffer.allocate(BatchLayout.HEADER_BYTES);
         batch.put(0, original, at, BatchLayout.HEADER_BYTES);

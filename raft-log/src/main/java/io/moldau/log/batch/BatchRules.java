@@ -1,13 +1,13 @@
 package io.moldau.log.batch;
 
-/// What a topic demands of the batches that clients send.
+/// A topic's validation rules for batches from clients.
 ///
-/// @param keysRequired a compacted topic needs every record to have a key
-/// @param stampsAppendTime the broker's time replaces the producer's
-/// @param beforeMaxMs how far a record may lie in the past
-/// @param afterMaxMs how far a record may lie in the future
-/// @param maxBytes largest batch, header included
-/// @param transactional whether the batch is to be part of a transaction, or none may be
+/// @param keysRequired true for a compacted topic, where every record must have a key
+/// @param stampsAppendTime true if the topic uses `LogAppendTime`
+/// @param beforeMaxMs how far a record's timestamp may be in the past
+/// @param afterMaxMs how far a record's timestamp may be in the future
+/// @param maxBytes the maximum batch size, including the header
+/// @param transactional true if the batch must be transactional, false if it must not be
 public record BatchRules(
         boolean keysRequired,
         boolean stampsAppendTime,
@@ -16,7 +16,7 @@ public record BatchRules(
         int maxBytes,
         boolean transactional,
         DecompressionLimits decompression) {
-    /// Rules without limits on decompression.
+    /// Creates rules without decompression limits.
     public BatchRules(
             boolean keysRequired,
             boolean stampsAppendTime,
@@ -34,7 +34,7 @@ public record BatchRules(
                 DecompressionLimits.NONE);
     }
 
-    /// The same for batches of a transaction.
+    /// Returns these rules for transactional batches.
     public BatchRules forTransactions() {
         return new BatchRules(
                 keysRequired,

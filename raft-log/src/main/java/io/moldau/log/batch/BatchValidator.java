@@ -9,11 +9,11 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether what a client sent may enter a log: exactly one batch v2 that is what it claims.
+/// Validates the records that a client has produced to a partition, which must be exactly one
+/// well-formed v2 batch.
 ///
-/// Looks at every byte once (checksum) and at every record once (walk). Belongs to one thread.
-///
-/// Source: the checks that Kafka's broker makes and the error codes that it answers with.
+/// Reads every byte once for the CRC and parses every record once. The checks and error codes
+/// follow Kafka's broker. Not thread-safe.
 public final class BatchValidator {
     private static final ThreadLocal<BatchValidator> OF_THIS_THREAD =
             ThreadLocal.withInitial(BatchValidator::new);
@@ -21,19 +21,19 @@ public final class BatchValidator {
     private static final int CODEC_MAX = 4;
     private static final int ATTRIBUTES_AT = 21;
 
-    /// As many as a client can make use of; the rest is counted only.
+    /// The maximum number of record errors that are reported to the client.
     private static final int RECORD_FAULTS_MAX = 1000;
 
     private final CRC32C crc = new CRC32C();
     private final RecordReader reader = new RecordReader();
     private long maxTimestampMs;
 
-    /// The one that belongs to the calling thread.
+    /// Returns the calling thread's instance.
     public static BatchValidator ofThisThread() {
         return OF_THIS_THREAD.get();
     }
 
-    /// Checks what lies between the buffer's position and limit. Returns null when all is well.
+    /// Validates the bytes between the buffer's position and limit. Returns null if they are valid.
     public @Nullable BatchFault check(ByteBuffer batch, BatchRules rules, long nowMs) {
         var fault = checkFrame(batch, rules.maxBytes());
         if (fault == null) {
@@ -42,7 +42,7 @@ public final class BatchValidator {
         return fault != null ? fault : checkRecords(batch, rules, nowMs);
     }
 
-    /// The largest time stamp among the records of the batch that was checked last; -1 if they have
+    /// Returns the largest record timestamp of the last validated batch, or -1 if its records have
     /// none.
     public long maxTimestampMs() {
         return maxTimestampMs;
@@ -52,24 +52,24 @@ public final class BatchValidator {
         int at = batch.position();
         int remaining = batch.remaining();
         if (remaining < BatchLayout.PREFIX_BYTES + Integer.BYTES + 1) {
-            return invalid("a produce request needs one record batch per partition");
+            return invalid("a produce request must contain one record batch per partition");
         }
         byte magic = BatchLayout.magic(batch, at);
         if (magic == 0 || magic == 1) {
-            return invalid("message format v%s is no longer accepted, only v2".formatted(magic));
+            return invalid("message format v%s is no longer supported; use v2".formatted(magic));
         }
         if (magic != BatchLayout.MAGIC) {
             return corrupt("unknown message format " + magic);
         }
         long size = BatchLayout.sizeBytes(batch, at);
         if (size < BatchLayout.HEADER_BYTES) {
-            return corrupt("batch of impossible size %s".formatted(size));
+            return corrupt("invalid batch size %s".formatted(size));
         }
         if (size > remaining) {
-            return invalid("batch of %s bytes ends after %s".formatted(size, remaining));
+            return invalid("batch of %s bytes is truncated after %s bytes".formatted(size, remaining));
         }
         if (size < remaining) {
-            return invalid("a produce request takes exactly one record batch per partition");
+            return invalid("a produce request must contain exactly one record batch per partition");
         }
         if (size > maxBytes) {
             return tooLarge(size, maxBytes);
@@ -88,7 +88,7 @@ public final class BatchValidator {
         return corrupt(
                 String.format(
                         Locale.ROOT,
-                        "batch is corrupt: CRC is %08x, should be %08x",
+                        "batch is corrupt: stored CRC is %08x, computed CRC is %08x",
                         stored,
                         computed));
     }
@@ -102,11 +102,11 @@ public final class BatchValidator {
             return BatchFault.of(
                     Errors.INVALID_TXN_STATE,
                     rules.transactional()
-                            ? "the batch is not of the producer's transaction"
-                            : "the producer has no open transaction here");
+                            ? "expected a transactional batch, but the batch is not transactional"
+                            : "the batch is transactional, but the producer has no open transaction in this partition");
         }
         if (rules.transactional() && BatchLayout.producerId(batch, at) < 0) {
-            return invalid("a transaction needs a producer id");
+            return invalid("a transactional batch must have a producer id");
         }
         if (BatchLayout.codec(batch, at) > CODEC_MAX) {
             return BatchFault.of(
@@ -115,17 +115,17 @@ public final class BatchValidator {
         }
         int count = BatchLayout.recordCount(batch, at);
         if (count <= 0) {
-            return invalid("batch with impossible record count " + count);
+            return invalid("invalid record count " + count);
         }
         if (BatchLayout.lastOffsetDelta(batch, at) != count - 1) {
             return invalid(
-                    "batch of %s records ends at offset delta %s"
+                    "batch of %s records has last offset delta %s"
                             .formatted(count, BatchLayout.lastOffsetDelta(batch, at)));
         }
         if (BatchLayout.producerId(batch, at) >= 0
                 && (BatchLayout.baseSequence(batch, at) < 0
                         || BatchLayout.producerEpoch(batch, at) < 0)) {
-            return invalid("batch of an idempotent producer without epoch and sequence");
+            return invalid("a batch with a producer id must have a producer epoch and a sequence number");
         }
         if (BatchLayout.hasAppendTime(batch, at) && !rules.stampsAppendTime()) {
             return BatchFault.of(
@@ -144,7 +144,7 @@ public final class BatchValidator {
         } catch (CodecMissingException e) {
             return BatchFault.of(Errors.UNSUPPORTED_COMPRESSION_TYPE, e.getMessage());
         } finally {
-            reader.close(); // Codecs hold memory that no collector sees.
+            reader.close(); // Codecs hold native memory, which the garbage collector does not free.
         }
     }
 
@@ -163,16 +163,16 @@ public final class BatchValidator {
             long timestamp = baseTimestamp + reader.timestampDelta();
             max = Math.max(max, timestamp);
             if (rules.keysRequired() && !reader.hasKey()) {
-                faults = RecordFaults.add(faults, i, "a compacted topic needs a key", false);
+                faults = RecordFaults.add(faults, i, "a record for a compacted topic must have a key", false);
             } else if (timestamp != BatchLayout.NO_TIMESTAMP
                     && (timestamp < oldest || timestamp > newest)) {
                 String message =
-                        "timestamp %s is outside %s to %s".formatted(timestamp, oldest, newest);
+                        "timestamp %s is outside the allowed range %s to %s".formatted(timestamp, oldest, newest);
                 faults = RecordFaults.add(faults, i, message, true);
             }
         }
         if (!reader.atEnd()) {
-            return invalid("batch holds more than its %s records".formatted(count));
+            return invalid("batch has trailing bytes after its %s records".formatted(count));
         }
         maxTimestampMs = max;
         return faults == null ? null : faults.toFault();
@@ -196,14 +196,14 @@ public final class BatchValidator {
         return BatchFault.of(Errors.CORRUPT_MESSAGE, message);
     }
 
-    /// Also used for a batch that has grown by being compressed anew.
+    /// Also used for a batch that exceeds the limit after recompression.
     public static BatchFault tooLarge(long size, int maxBytes) {
         return BatchFault.of(
                 Errors.MESSAGE_TOO_LARGE,
                 "batch of %s bytes exceeds max.message.bytes %s".formatted(size, maxBytes));
     }
 
-    /// The records that were refused so far.
+    /// Collects the errors of the invalid records.
     private static final class RecordFaults {
         private final List<RecordFault> faults = new ArrayList<>();
         private boolean anyTimestamp;
@@ -222,7 +222,7 @@ public final class BatchValidator {
             var first = faults.getFirst();
             return new BatchFault(
                     anyTimestamp ? Errors.INVALID_TIMESTAMP : Errors.INVALID_RECORD,
-                    "%s record(s) refused; record %s: %s"
+                    "%s record(s) rejected; record %s: %s"
                             .formatted(faults.size(), first.index(), first.message()),
                     List.copyOf(faults));
         }

@@ -2,7 +2,8 @@ package io.moldau.log.batch;
 
 import org.apache.kafka.common.errors.KafkaStorageException;
 
-/// This process cannot use a codec; the records may be as good as any, and so may the disk.
+/// Thrown if a compression codec is unavailable in this process. It does not indicate corrupt
+/// records or a disk failure.
 public final class CodecMissingException extends KafkaStorageException {
     private static final long serialVersionUID = 1;
 

@@ -12,18 +12,18 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Which codecs this process can use. Two of them are native libraries, which unpack themselves
-/// into a directory for temporary files when they are first used, and are loaded from there: not so
-/// where it cannot be written to, or nothing in it may be run.
+/// Determines which compression codecs are available. Snappy and zstd are native libraries that are
+/// extracted to a temporary directory and loaded on first use. This fails if the directory is not
+/// writable or is mounted `noexec`.
 ///
-/// Whoever compresses or decompresses asks here first. What a library throws instead, at its first
-/// use and differently at every later one, looks like damaged records, or ends a thread.
+/// Call [#require] before compressing or decompressing. The libraries' own errors differ between
+/// the first and later uses, and would be mistaken for corrupt records or terminate a thread.
 public final class Codecs {
     private static final Pattern FILE_NAMES = Pattern.compile("^(/\\S+: )+");
 
     private Codecs() {}
 
-    /// Loaded when somebody asks for it, and once.
+    /// A holder class, so that the library is loaded once, on first use.
     private static final class Snappy {
         static final @Nullable String PROBLEM =
                 problem(Compression.snappy().build(), "org.xerial.snappy.tempdir");
@@ -34,14 +34,14 @@ public final class Codecs {
                 problem(Compression.zstd().build(), "ZstdTempFolder");
     }
 
-    /// Loads the native codecs, if they are not, and says what is wrong with those that cannot be:
-    /// a sentence each, for an operator.
+    /// Loads the native codecs if necessary, and returns a message for the operator for each one
+    /// that fails to load.
     public static List<String> problems() {
         return Stream.of(Snappy.PROBLEM, Zstd.PROBLEM).filter(Objects::nonNull).toList();
     }
 
-    /// @param codec as a batch has it
-    /// @throws CodecMissingException this process cannot use it
+    /// @param codec the codec id from the batch attributes
+    /// @throws CodecMissingException if the codec is unavailable in this process
     static void require(int codec) {
         var problem =
                 codec == CompressionType.SNAPPY.id
@@ -52,13 +52,13 @@ public final class Codecs {
         }
     }
 
-    /// @param folderSetting the library's own property for where it unpacks itself
-    @SuppressWarnings("CatchingUnchecked") // What is not there is an error, and wrapped as any.
+    /// @param folderSetting the library's system property for its extraction directory
+    @SuppressWarnings("CatchingUnchecked") // A load failure is an Error, possibly wrapped.
     private static @Nullable String problem(Compression codec, String folderSetting) {
         var folder = System.getProperty(folderSetting, System.getProperty("java.io.tmpdir"));
-        // Looked at first, since a library may print its stack trace.
+        // Check the directory first, because the library may print a stack trace if it fails.
         if (!isUsable(Path.of(folder))) {
-            return sentence(codec, folder, "nothing can be written there");
+            return sentence(codec, folder, "the directory is not writable");
         }
         var out = new ByteBufferOutputStream(64);
         try (var sink = codec.wrapForOutput(out, BatchLayout.MAGIC)) {
@@ -70,7 +70,8 @@ public final class Codecs {
         }
     }
 
-    /// Without the file's name, which the system's own words begin with, and without further lines.
+    /// Returns the first line of the message, without the file names that the operating system puts
+    /// first.
     private static String briefly(String cause) {
         return FILE_NAMES.matcher(cause.lines().findFirst().orElse("")).replaceFirst("");
     }
@@ -84,7 +85,7 @@ public final class Codecs {
     }
 
     private static String sentence(Compression codec, String folder, String cause) {
-        return "Batches compressed with %s are refused, since its native library cannot be unpacked into %s and loaded from there (%s): name a folder that is writable and not mounted noexec, as in MOLDAU_JVM_OPTS=-Djava.io.tmpdir=/var/lib/moldau/tmp."
+        return "Batches compressed with %s are rejected, because its native library cannot be extracted to and loaded from %s (%s): specify a directory that is writable and not mounted noexec, as in MOLDAU_JVM_OPTS=-Djava.io.tmpdir=/var/lib/moldau/tmp."
                 .formatted(codec.type().name, folder, cause);
     }
 }

@@ -10,14 +10,14 @@ import org.apache.kafka.common.record.internal.Record;
 
 /// The control record that ends a producer's transaction in a partition.
 ///
-/// Source: KIP-98; KIP-890, by which it carries the producer's next epoch already.
+/// See KIP-98, and KIP-890, under which the marker carries the producer's bumped epoch.
 ///
-/// @param coordinatorEpoch of the transaction coordinator that wrote it
-/// @param isCommit otherwise the transaction was aborted
+/// @param coordinatorEpoch the epoch of the transaction coordinator that wrote the marker
+/// @param isCommit true for a commit, false for an abort
 public record EndMarker(
         long producerId, short producerEpoch, int coordinatorEpoch, boolean isCommit) {
-    /// Reads the control batch at index `at`, which is in the buffer as a whole. Empty when it says
-    /// something else than that a transaction ends.
+    /// Parses the control batch at index `at`, which must be entirely in the buffer. Returns empty
+    /// if it is not a transaction marker.
     public static Optional<EndMarker> read(ByteBuffer buffer, int at) {
         long producerId = BatchLayout.producerId(buffer, at);
         if (producerId < 0 || !BatchLayout.isTransactional(buffer, at)) {
@@ -30,7 +30,7 @@ public record EndMarker(
                 return of(producerId, epoch, record);
             }
             return Optional.empty();
-        } catch (KafkaException | IllegalArgumentException _) { // Not of a kind that we know.
+        } catch (KafkaException | IllegalArgumentException _) { // An unknown control record.
             return Optional.empty();
         }
     }
@@ -46,7 +46,7 @@ public record EndMarker(
                 new EndMarker(producerId, producerEpoch, marker.coordinatorEpoch(), isCommit));
     }
 
-    /// The control batch that says so; its offset and leader epoch are still to be stamped.
+    /// Returns the marker as a control batch. The caller assigns its offset and leader epoch.
     public ByteBuffer toBatch(long timestampMs) {
         var type = isCommit ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
         return MemoryRecords.withEndTransactionMarker(

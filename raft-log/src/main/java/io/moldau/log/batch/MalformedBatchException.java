@@ -1,11 +1,11 @@
 package io.moldau.log.batch;
 
-/// Bytes that claim to be records and are not. Caught where the batch can be refused.
+/// Thrown if the records of a batch cannot be parsed. Caught where the batch can be rejected.
 public final class MalformedBatchException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     MalformedBatchException(String message) {
-        // No stack trace: hostile clients must not make us walk the stack for every batch.
+        // Omit the stack trace, so that a client cannot force a stack walk for every batch.
         super(message, null, false, false);
     }
 }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Walks the records of one batch, compressed or not, without allocating for any of them.
+/// Iterates over the records of one compressed or uncompressed batch, without allocating per
+/// record.
 ///
 /// ```
 /// length varint | attributes i8 | timestamp delta varlong | offset delta varint
@@ -19,23 +20,25 @@ import org.slf4j.LoggerFactory;
 /// header count varint, each: key length varint, key, value length varint, value
 /// ```
 ///
-/// Records that are not compressed are read where they lie, what is decompressed passes through a
-/// small window on the heap. A reader belongs to one thread and is used for one batch after the
-/// other: [#open], [#next] until the records are through, [#close].
+/// Uncompressed records are read in place; compressed ones are streamed through a small heap
+/// window. A reader is not thread-safe and is reused for consecutive batches: call [#open], [#next]
+/// for each record, and [#close].
 ///
-/// Of records that lie in an array it also tells where their parts are, for those who copy them.
+/// For records in an array, the reader also exposes the positions of their fields, so that they can
+/// be copied.
 public final class RecordReader {
     private static final Logger LOGGER = LoggerFactory.getLogger(RecordReader.class);
 
     private static final int WINDOW_BYTES = 16 * 1024;
     private static final int SMALLEST_RECORD_BYTES = 6;
 
-    /// So much is looked at in one go; a record this near to the end takes the other way.
+    /// The fast path reads this many bytes ahead. A record that starts closer to the end takes the
+    /// slow path.
     private static final int GLANCE_BYTES = 2 * Long.BYTES;
 
     private static final int SHORT_VARINT_MAX = (1 << 14) - 1;
 
-    /// Encoded, the length of what is null.
+    /// The zigzag encoding of -1, the length of a null key or value.
     private static final int NULL = 1;
 
     private static final CompressionType[] CODECS = CompressionType.values();
@@ -44,7 +47,7 @@ public final class RecordReader {
     private @Nullable ByteBuffer plain;
     private @Nullable InputStream compressed;
     private DecompressionLimits limits = DecompressionLimits.NONE;
-    private byte[] window; // Once a compressed batch has come.
+    private byte[] window; // Allocated for the first compressed batch.
     private int position;
     private int limit;
     private long windowStart;
@@ -56,10 +59,10 @@ public final class RecordReader {
     private int keyLength;
     private boolean hasValue;
 
-    /// Begins with the batch at index `at`. Its header must have been checked.
+    /// Opens the batch at index `at`. Its header must have been validated.
     ///
-    /// @throws MalformedBatchException the codec does not recognise its own format
-    /// @throws CodecMissingException this process cannot use it
+    /// @throws MalformedBatchException if the batch cannot be decompressed
+    /// @throws CodecMissingException if the codec is unavailable in this process
     public void open(ByteBuffer buffer, int at, int sizeBytes) {
         begin(0, 0);
         var payload =
@@ -87,7 +90,7 @@ public final class RecordReader {
         }
     }
 
-    /// Begins with records that are not compressed, from index `from` up to `to` of an array.
+    /// Opens the uncompressed records in the array range from `from` to `to`, exclusive.
     public void open(byte[] records, int from, int to) {
         begin(from, to);
         plain = ByteBuffer.wrap(records).order(ByteOrder.LITTLE_ENDIAN);
@@ -105,19 +108,21 @@ public final class RecordReader {
         limits = decompression;
     }
 
-    /// Steps over one record, whose fields are then to be had below.
+    /// Advances to the next record, whose fields the accessors then return.
     ///
-    /// @throws MalformedBatchException the bytes are no record
+    /// @throws MalformedBatchException if the record is malformed
     public void next() {
         if (plain == null || !nextAtAGlance()) {
             nextByteByByte();
         }
     }
 
-    /// The common record in two or three loads: not compressed, without headers, none of its
-    /// numbers of more than two bytes. If it is another one, nothing has happened.
+    /// Parses a typical record with two or three loads: uncompressed, without headers, and with no
+    /// varint longer than two bytes. For any other record, returns false without changing any
+    /// state.
     ///
-    /// Numbers are zigzag-encoded: an odd one is negative, and only -1 makes sense, for null.
+    /// Varints are zigzag-encoded, so an odd value is negative. The only valid negative length is
+    /// -1, for null.
     private boolean nextAtAGlance() {
         int at = position;
         int end = limit;
@@ -167,8 +172,8 @@ public final class RecordReader {
         return true;
     }
 
-    /// The number that begins in the lowest byte, as it is encoded; beyond [#SHORT_VARINT_MAX] when
-    /// it takes more than two.
+    /// Returns the varint that starts in the lowest byte, still zigzag-encoded. The result exceeds
+    /// [#SHORT_VARINT_MAX] if the varint is longer than two bytes.
     private static int shortVarint(long bytes) {
         int low = (int) bytes;
         return (low & 0x80) == 0 ? low & 0x7f : (low & 0x7f) | (low & 0xff00) >>> 1;
@@ -186,7 +191,7 @@ public final class RecordReader {
         recordAt = (int) consumed();
         int length = readVarint();
         if (length < SMALLEST_RECORD_BYTES) {
-            throw new MalformedBatchException("record of impossible length " + length);
+            throw new MalformedBatchException("invalid record length " + length);
         }
         long end = consumed() + length;
         if (plain == null) {
@@ -204,17 +209,17 @@ public final class RecordReader {
         skipHeaders(end);
         if (consumed() != end) {
             throw new MalformedBatchException(
-                    "record of declared length %s takes %s bytes"
+                    "record declares a length of %s but has %s bytes"
                             .formatted(length, consumed() - (end - length)));
         }
     }
 
-    /// Whether the bytes end here.
+    /// Returns true if no bytes remain.
     public boolean atEnd() {
         return position == limit && !refill();
     }
 
-    /// Added to the batch's base timestamp gives the record's.
+    /// Returns the record's timestamp relative to the batch's base timestamp.
     public long timestampDelta() {
         return timestampDelta;
     }
@@ -227,22 +232,22 @@ public final class RecordReader {
         return keyLength >= 0;
     }
 
-    /// False for a tombstone.
+    /// Returns false for a tombstone.
     public boolean hasValue() {
         return hasValue;
     }
 
-    /// Negative when the record has no key.
+    /// Returns the key length, which is negative if the record has no key.
     public int keyLength() {
         return keyLength;
     }
 
-    /// Where the key is in the array, as the places below.
+    /// Returns the array index of the key. The following methods also return array indexes.
     public int keyAt() {
         return keyAt;
     }
 
-    /// Where the record begins, its length included.
+    /// Returns the start of the record, including its length field.
     public int recordAt() {
         return recordAt;
     }
@@ -251,7 +256,7 @@ public final class RecordReader {
         return (int) consumed();
     }
 
-    /// Where the time stamp delta begins, one byte behind the record's length.
+    /// Returns the start of the timestamp delta, which follows the length and the attributes byte.
     public int timestampAt() {
         return recordAt + varintBytesAt(recordAt) + 1;
     }
@@ -268,7 +273,7 @@ public final class RecordReader {
         return last + 1 - at;
     }
 
-    /// Lets go of the batch and gives the codec's buffers back.
+    /// Releases the batch and returns the codec's buffers.
     public void close() {
         plain = null;
         if (compressed == null) {
@@ -278,30 +283,30 @@ public final class RecordReader {
         compressed = null;
         try {
             stream.close();
-        } catch (IOException | RuntimeException e) { // All that was to be read has been.
-            LOGGER.atDebug().setCause(e).log("codec did not close");
+        } catch (IOException | RuntimeException e) { // Harmless, because reading has finished.
+            LOGGER.atDebug().setCause(e).log("failed to close the decompression stream");
         }
     }
 
     private void skipHeaders(long end) {
         int count = readVarint();
         if (count < 0 || count > end - consumed()) {
-            throw new MalformedBatchException("record with impossible header count " + count);
+            throw new MalformedBatchException("invalid record header count " + count);
         }
         for (int i = 0; i < count; i++) {
             int nameLength = readVarint();
             if (nameLength < 0) {
-                throw new MalformedBatchException("record header without a key");
+                throw new MalformedBatchException("record header has a null key");
             }
             skipWithin(nameLength, end);
             skipWithin(readVarint(), end);
         }
     }
 
-    /// A length of -1 stands for null.
+    /// A length of -1 means null.
     private void skipWithin(int length, long end) {
         if (length < -1 || length > end - consumed()) {
-            throw new MalformedBatchException("record field of impossible length " + length);
+            throw new MalformedBatchException("invalid record field length " + length);
         }
         if (length > 0) {
             skip(length);
@@ -341,7 +346,7 @@ public final class RecordReader {
                 return (value >>> 1) ^ -(value & 1);
             }
         }
-        throw new MalformedBatchException("number of more than five bytes");
+        throw new MalformedBatchException("varint is longer than five bytes");
     }
 
     private long readVarlong() {
@@ -353,7 +358,7 @@ public final class RecordReader {
                 return (value >>> 1) ^ -(value & 1);
             }
         }
-        throw new MalformedBatchException("number of more than ten bytes");
+        throw new MalformedBatchException("varlong is longer than ten bytes");
     }
 
     private long consumed() {
@@ -378,13 +383,13 @@ public final class RecordReader {
         }
     }
 
-    /// Reads the bytes of the records as they are, for a batch that is to be compressed anew.
-    /// Returns how many came, or -1 at the end.
+    /// Reads the uncompressed record bytes without parsing them, for recompression. Returns the
+    /// number of bytes read, or -1 at the end.
     int readRaw(byte[] target) {
         return readRaw(target, 0);
     }
 
-    /// The same, into `target` from index `from` on.
+    /// Like [#readRaw(byte[])], but writes to `target` starting at index `from`.
     int readRaw(byte[] target, int from) {
         if (atEnd()) {
             return -1;
@@ -400,7 +405,7 @@ public final class RecordReader {
     }
 
     private static MalformedBatchException endsEarly() {
-        return new MalformedBatchException("batch ends within a record");
+        return new MalformedBatchException("batch ends inside a record");
     }
 
     private static MalformedBatchException undecodable(Exception e) {

@@ -2,11 +2,11 @@ package io.moldau.log.batch;
 
 import java.nio.ByteBuffer;
 
-/// The framing that Kafka's clients put around snappy, looked at before the codec does.
+/// Validates the snappy framing that Kafka clients use, before the codec reads it.
 ///
-/// The codec makes room for whatever length a frame declares before it has seen the frame, half a
-/// gigabyte for a hundred bytes of lies. Honest frames hold 32 KB; we grant much more, and no frame
-/// may claim bytes that are not there.
+/// The codec allocates the length that a frame declares before it reads the frame, so a hundred
+/// crafted bytes could make it allocate half a gigabyte. Clients write blocks of 32 KB. This check
+/// allows much larger blocks, but no frame may extend beyond the payload.
 ///
 /// ```
 /// 0x82 'SNAPPY' 0 | version i32 | compatible version i32 | frames: length i32, block
@@ -18,29 +18,29 @@ final class SnappyFrames {
 
     private SnappyFrames() {}
 
-    /// @throws MalformedBatchException a frame claims what cannot be
+    /// @throws MalformedBatchException if a frame or block declares an invalid length
     static void check(ByteBuffer payload) {
         if (payload.remaining() < PREAMBLE_BYTES || payload.getLong(0) != MAGIC) {
-            checkBlock(payload, 0, payload.remaining()); // A single block without frames.
+            checkBlock(payload, 0, payload.remaining()); // A single block without framing.
             return;
         }
         int at = PREAMBLE_BYTES;
         while (payload.limit() - at >= Integer.BYTES) {
             int length = payload.getInt(at);
             at += Integer.BYTES;
-            if (length == (int) (MAGIC >>> 32)) { // Streams written one after the other.
+            if (length == (int) (MAGIC >>> 32)) { // Concatenated streams.
                 at += PREAMBLE_BYTES - Integer.BYTES;
                 continue;
             }
             if (length < 0 || length > payload.limit() - at) {
-                throw new MalformedBatchException("snappy frame of impossible length " + length);
+                throw new MalformedBatchException("invalid snappy frame length " + length);
             }
             checkBlock(payload, at, length);
             at += length;
         }
     }
 
-    /// A block begins with its own uncompressed length, as an unsigned varint.
+    /// A block starts with its uncompressed length as an unsigned varint.
     private static void checkBlock(ByteBuffer payload, int at, int length) {
         long declared = 0;
         for (int i = 0; i < Math.min(5, length); i++) {
@@ -51,7 +51,7 @@ final class SnappyFrames {
             }
         }
         if (declared > BLOCK_BYTES_MAX) {
-            throw new MalformedBatchException("snappy block of impossible length " + declared);
+            throw new MalformedBatchException("invalid snappy block length " + declared);
         }
     }
 }

@@ -6,13 +6,13 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/// What is compressed as a batch's records are, without being records.
+/// Decompresses payloads that use the record batch codecs but do not contain records.
 public final class Unpacked {
     private Unpacked() {}
 
-    /// @param bytesMax more is refused, however little of it has come
-    /// @throws MalformedBatchException the codec does not recognise its own format, or it is more
-    /// @throws CodecMissingException this process cannot use it
+    /// @param bytesMax the maximum decompressed size, regardless of the compressed size
+    /// @throws MalformedBatchException if the payload cannot be decompressed or exceeds the limit
+    /// @throws CodecMissingException if the codec is unavailable in this process
     public static byte[] bytes(ByteBuffer packed, CompressionType codec, int bytesMax) {
         var payload = packed.slice();
         Codecs.require(codec.id);
@@ -22,7 +22,7 @@ public final class Unpacked {
         byte[] bytes = read(payload, codec, bytesMax);
         if (bytes.length > bytesMax) {
             throw new MalformedBatchException(
-                    "more than %s bytes when unpacked".formatted(bytesMax));
+                    "decompressed size exceeds %s bytes".formatted(bytesMax));
         }
         return bytes;
     }

@@ -1,9 +1,9 @@
-/// Record batch v2 over a buffer: its layout, its checks, its stamping.
+/// Layout, validation and editing of v2 record batches in a buffer.
 ///
-/// What lives here: everything that knows where a field of a batch is. What it may touch: buffers,
-/// and the codecs of `kafka-clients`. Who calls it: `log.segment` and `log`.
+/// All code that knows the position of a batch field is in this package. It does no file I/O and
+/// uses the compression codecs of `kafka-clients`.
 ///
-/// Source: <https://kafka.apache.org/documentation/#recordbatch>.
+/// See <https://kafka.apache.org/documentation/#recordbatch>.
 @NullMarked
 package io.moldau.log.batch;
 

@@ -9,21 +9,22 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Decides, batch by batch in the order of their offsets, what stays of a log that is compacted.
+/// Decides which batches and records compaction retains. Batches must be passed in offset order.
 ///
-/// A record stays if its key has no later one, and a tombstone only until its batch's delete
-/// horizon: `delete.retention.ms` after a cleaner first saw it. Aborted records go at once, a
-/// marker once all batches of its transaction are gone, and then a horizon later. A batch of which
-/// no record is left stays as a bare header where somebody needs its offset: as the last one of its
-/// producer, or as the end of its segment, so that segments follow each other without a gap.
+/// A record is retained if there is no later record with its key. A tombstone is retained only
+/// until its batch's delete horizon, `delete.retention.ms` after a cleaner first saw it. Aborted
+/// records are removed immediately. A transaction marker gets a delete horizon once all batches of
+/// its transaction have been removed. A batch without remaining records is retained as an empty
+/// header if it is its producer's last batch, or the last batch of the segment, so that there is no
+/// offset gap between segments.
 ///
-/// Source: KIP-534 (delete horizons), KIP-98 (producers, markers). Belongs to one thread.
+/// See KIP-534 (delete horizon) and KIP-98 (producers and markers). Not thread-safe.
 final class BatchFilter {
-    /// What became of a batch.
+    /// The result of filtering a batch.
     enum Outcome {
-        /// It stays as it is.
+        /// The batch is retained unchanged.
         KEPT,
-        /// [#rewritten()] takes its place.
+        /// The batch is replaced by [#rewritten()].
         REWRITTEN,
         DROPPED
     }
@@ -36,7 +37,7 @@ final class BatchFilter {
     private final Set<Long> withBatches = new HashSet<>();
     private final BatchPayload payload = new BatchPayload();
     private final RecordReader records = new RecordReader();
-    private final BitSet staying = new BitSet(); // The batch's records, by their place in it.
+    private final BitSet staying = new BitSet(); // By record index within the batch.
     private final BatchRewriter rewriter = new BatchRewriter();
     private ByteBuffer rewritten;
     private long recordsRead;
@@ -55,9 +56,9 @@ final class BatchFilter {
         this.deleteRetentionMs = deleteRetentionMs;
     }
 
-    /// @param batch a heap buffer; the batch at index `at` is whole and its CRC is right
-    /// @param endsSegment whether nothing follows it in the segment that is being made
-    /// @param transactions asked only if the batch is transactional
+    /// @param batch a heap buffer; the batch at index `at` must be complete and have a valid CRC
+    /// @param endsSegment true if it is the last batch of the segment being written
+    /// @param transactions used only if the batch is transactional
     Outcome filter(
             ByteBuffer batch, int at, int size, boolean endsSegment, Transactions transactions) {
         long producerId = BatchLayout.producerId(batch, at);
@@ -150,11 +151,11 @@ final class BatchFilter {
         return Outcome.REWRITTEN;
     }
 
-    /// Whether record `index` of the stretch stays.
+    /// Returns true if record `index` of the current chunk is retained.
     private boolean stays(int index, long baseOffset, boolean pastHorizon) {
         long offset = baseOffset + keys.offsetDelta(index);
         if (offset > map.lastOffset()) {
-            return true; // Of what lies there the map knows nothing yet.
+            return true; // The offset map does not cover this offset yet.
         }
         return keys.hasKey(index)
                 && (keys.hasValue(index) || !pastHorizon)
@@ -173,7 +174,7 @@ final class BatchFilter {
         rewritten = rewriter.finish(batch, at, horizonMs);
     }
 
-    /// The same records, and from when on they may go.
+    /// Rewrites the batch with the same records and a delete horizon.
     private Outcome withHorizon(ByteBuffer batch, int at, int size) {
         long horizonMs = nowMs + deleteRetentionMs;
         payload.open(batch, at, size);
@@ -187,7 +188,7 @@ final class BatchFilter {
         return Outcome.REWRITTEN;
     }
 
-    /// What takes the batch's place. Good until the next batch.
+    /// Returns the replacement batch, which is valid until the next batch is filtered.
     ByteBuffer rewritten() {
         return rewritten;
     }

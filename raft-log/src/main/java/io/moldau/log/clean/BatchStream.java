@@ -6,11 +6,11 @@ import io.moldau.log.segment.LogDamage;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Reads a segment's batches one after the other, whole and with their checksums looked at: what is
-/// written anew gets a new checksum, and damage must not get one, too.
+/// Reads a segment's batches in order and verifies their CRCs. A rewritten batch gets a new CRC,
+/// which must not hide corruption.
 ///
-/// One piece of memory serves all segments; it grows for a batch that is larger and shrinks again.
-/// Belongs to one thread.
+/// One buffer serves all segments. It grows for a larger batch and shrinks afterwards. Not
+/// thread-safe.
 final class BatchStream {
     private final int bufferBytes;
     private final Pace pace;
@@ -29,7 +29,7 @@ final class BatchStream {
         this.buffer = ByteBuffer.allocate(this.bufferBytes);
     }
 
-    /// Begins with the segment's batch at `position`.
+    /// Starts reading the segment at `position`, which must be the start of a batch.
     void open(CleanSource from, long position) {
         source = from;
         readTo = position;
@@ -39,10 +39,10 @@ final class BatchStream {
         buffer.clear().limit(0);
     }
 
-    /// Steps to the next batch; false at the segment's end.
+    /// Advances to the next batch. Returns false at the end of the segment.
     ///
-    /// @throws DamagedLogException what is damaged, and where
-    /// @throws java.io.UncheckedIOException the disk refused
+    /// @throws DamagedLogException if the batch is corrupt
+    /// @throws java.io.UncheckedIOException on a disk error
     boolean next() {
         if (size > 0) {
             nextOffset = BatchLayout.lastOffset(buffer, at) + 1;
@@ -60,17 +60,17 @@ final class BatchStream {
                         ? -1
                         : BatchLayout.sizeBytes(buffer, at);
         if (bytes < BatchLayout.HEADER_BYTES || bytes > buffer.limit() - at + unread()) {
-            throw damaged("no whole batch");
+            throw damaged("incomplete batch or invalid batch size");
         }
         if (buffer.limit() - at < bytes) {
             fill((int) bytes);
         }
         size = (int) bytes;
         if (buffer.limit() - at < size) {
-            throw damaged("the file ends within a batch");
+            throw damaged("the file ends inside a batch");
         }
         if (BatchLayout.magic(buffer, at) != BatchLayout.MAGIC) {
-            throw damaged("message format v" + BatchLayout.magic(buffer, at));
+            throw damaged("unsupported message format v" + BatchLayout.magic(buffer, at));
         }
         checkCrc();
         checkOffsets();
@@ -82,23 +82,23 @@ final class BatchStream {
     }
 
     private void checkCrc() {
-        int from = at + BatchLayout.PREFIX_BYTES + 9; // Behind leader epoch, magic and the CRC.
+        int from = at + BatchLayout.PREFIX_BYTES + 9; // After the leader epoch, magic and CRC.
         crc.reset();
         crc.update(buffer.array(), from, size - (from - at));
         if ((int) crc.getValue() != BatchLayout.crc(buffer, at)) {
-            throw damaged("wrong CRC");
+            throw damaged("CRC mismatch");
         }
     }
 
-    /// No checksum covers where a batch begins, and a key's latest record is the one with the
-    /// highest offset.
+    /// Validates the offsets, because the CRC does not cover the base offset and compaction retains
+    /// the record with the highest offset.
     private void checkOffsets() {
         long first = BatchLayout.baseOffset(buffer, at);
         long last = BatchLayout.lastOffset(buffer, at);
         if (first < nextOffset || last < first || last >= source.endOffset()) {
             size = 0;
             throw damaged(
-                    "offsets %s to %s between %s and %s"
+                    "batch offsets %s to %s are outside the expected range %s to %s"
                             .formatted(first, last, nextOffset, source.endOffset()));
         }
     }
@@ -108,7 +108,7 @@ final class BatchStream {
                 new LogDamage(source.file().path(), position(), nextOffset, -1, what));
     }
 
-    /// Moves what is left to the front and reads on.
+    /// Moves the remaining bytes to the start of the buffer and reads more.
     private void fill(int wanted) {
         int left = buffer.limit() - at;
         int capacity = Math.max(bufferBytes, wanted);
@@ -126,12 +126,12 @@ final class BatchStream {
         pace.spend(count);
     }
 
-    /// Where the batch begins in the file.
+    /// Returns the file position of the current batch.
     long position() {
         return readTo - buffer.limit() + at;
     }
 
-    /// The buffer that holds the batch, at index [#at()], until the next step.
+    /// Returns the buffer that holds the current batch at index [#at()]. Valid until [#next()].
     ByteBuffer buffer() {
         return buffer;
     }

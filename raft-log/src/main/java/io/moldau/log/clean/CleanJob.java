@@ -5,17 +5,18 @@ import io.moldau.log.segment.FilePool;
 import java.nio.file.Path;
 import java.util.List;
 
-/// All that a cleaner must know of a log, as it was at one moment: its segments are closed, so the
-/// cleaner reads them on a thread of its own.
+/// A snapshot of the log state that the cleaner needs. The segments are closed, so the cleaner can
+/// read them on its own thread.
 ///
-/// @param sources what may be compacted, from the oldest segment on
-/// @param behind the segments after those, up to where every transaction is decided
-/// @param firstDirty behind what was compacted already
-/// @param generation changes when the log loses records at its end
-/// @param secure writes down how far the log was flushed: a recovery takes a gap behind that for a
-///   loss, so it must be done before records go
-/// @param settle waits until what was replaced is so on the disk, too
-/// @param nowMs when the cleaning began, by the wall
+/// @param sources the cleanable segments, oldest first
+/// @param behind the following segments, which contain the markers for the transactions in
+///     `sources`
+/// @param firstDirty the first offset that has not been compacted
+/// @param generation changes when the log is truncated
+/// @param secure checkpoints the recovery point. It must run before records are removed, because
+///     recovery treats an offset gap after the recovery point as data loss.
+/// @param settle waits until the segment replacements are durable
+/// @param nowMs the wall clock time at which the compaction started
 public record CleanJob(
         String name,
         Disk disk,
@@ -30,10 +31,10 @@ public record CleanJob(
         Runnable secure,
         Runnable settle,
         long nowMs) {
-    /// The topic's settings that count here.
+    /// The topic configurations that the cleaner uses.
     public record Limits(int segmentBytes, int indexIntervalBytes, long deleteRetentionMs) {}
 
-    /// How many keys there may be in what is dirty, at most.
+    /// Returns an upper bound for the number of keys in the dirty section.
     long keysMax() {
         return sources.getLast().endOffset() - firstDirty;
     }

@@ -3,14 +3,14 @@ package io.moldau.log.clean;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// What compaction would do with a log now, and whether it is worth it.
+/// Describes which segments of a log can be compacted now, and whether compaction is due.
 ///
-/// @param segments how many may be compacted, counted from the oldest
-/// @param firstDirty offset behind the records that were compacted already
-/// @param cleanBytes size of the segments that were compacted already
-/// @param dirtyBytes size of those that were not, and may be
-/// @param overdue a record has waited for longer than `max.compaction.lag.ms`
-/// @param due whether compaction is worth it
+/// @param segments the number of cleanable segments, counted from the oldest
+/// @param firstDirty the first offset that has not been compacted
+/// @param cleanBytes the size of the segments that are already compacted
+/// @param dirtyBytes the size of the cleanable segments that are not compacted yet
+/// @param overdue true if a dirty record is older than `max.compaction.lag.ms`
+/// @param due true if the log should be compacted now
 public record CleanPlan(
         int segments,
         long firstDirty,
@@ -18,14 +18,16 @@ public record CleanPlan(
         long dirtyBytes,
         boolean overdue,
         boolean due) {
-    /// Nothing may be compacted.
+    /// The plan for a log without cleanable dirty segments.
     static final CleanPlan NOTHING = new CleanPlan(0, 0, 0, 0, false, false);
 
-    /// A closed segment as the plan sees it.
+    /// A closed segment.
     ///
-    /// @param endOffset base offset of the next one
-    /// @param largestTimestampMs of its records; asked only where a lag is set
-    /// @param firstTimestampMs of its first batch, -1 if it has none; asked only where a lag is set
+    /// @param endOffset the base offset of the next segment
+    /// @param largestTimestampMs the largest record timestamp; evaluated only if a minimum lag is
+    ///     set
+    /// @param firstTimestampMs the timestamp of the first batch, or -1 if it has none; evaluated
+    ///     only if a maximum lag is set
     public record Candidate(
             long baseOffset,
             long endOffset,
@@ -33,17 +35,17 @@ public record CleanPlan(
             LongSupplier largestTimestampMs,
             LongSupplier firstTimestampMs) {}
 
-    /// What the topic asks for.
+    /// The topic's compaction settings.
     ///
-    /// @param minDirtyRatio share of the log that must be dirty
-    /// @param minLagMs how long a record stays uncompacted at least
-    /// @param maxLagMs and at most
+    /// @param minDirtyRatio `min.cleanable.dirty.ratio`
+    /// @param minLagMs `min.compaction.lag.ms`
+    /// @param maxLagMs `max.compaction.lag.ms`
     public record Rules(double minDirtyRatio, long minLagMs, long maxLagMs) {}
 
-    /// @param closed all segments but the one that is being written, from the oldest on
-    /// @param cleanedUpTo behind what was compacted already
-    /// @param stableEnd what lies beyond is not to be touched: it may be truncated still, or its
-    ///   transaction is open
+    /// @param closed all segments except the active one, oldest first
+    /// @param cleanedUpTo the first offset that has not been compacted
+    /// @param stableEnd the first uncleanable offset: later records may still be truncated or
+    ///     belong to an open transaction
     public static CleanPlan of(
             List<Candidate> closed, long cleanedUpTo, long stableEnd, Rules rules, long nowMs) {
         int count = 0;
@@ -89,7 +91,8 @@ public record CleanPlan(
         return first < 0 ? Long.MAX_VALUE : first;
     }
 
-    /// Share of what is considered that was not compacted yet. The dirtiest log goes first.
+    /// Returns the dirty fraction of the cleanable bytes. The log with the highest ratio is
+    /// compacted first.
     public double dirtyRatio() {
         long bytes = cleanBytes + dirtyBytes;
         return bytes == 0 ? 0 : (double) dirtyBytes / bytes;

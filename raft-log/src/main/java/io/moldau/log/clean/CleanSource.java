@@ -3,9 +3,9 @@ package io.moldau.log.clean;
 import io.moldau.log.segment.PooledFile;
 import io.moldau.log.segment.Segment;
 
-/// A segment that the cleaner may read: how much of it was there when the cleaning began.
+/// A segment that the cleaner may read, with its size when the compaction started.
 ///
-/// @param endOffset where the segment's offsets end
+/// @param endOffset the segment's exclusive end offset
 public record CleanSource(Segment segment, long endOffset, int sizeBytes) {
     long baseOffset() {
         return segment.baseOffset();

@@ -1,7 +1,7 @@
 package io.moldau.log.clean;
 
-/// A cleaning ends early because somebody wants it to, or because the log has changed under it.
-/// What it has put in place stays; the rest is done by the next one.
+/// Thrown if a compaction is cancelled, or if the log has changed concurrently. Segments that were
+/// already replaced remain; the next compaction does the rest.
 public final class CleaningStoppedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

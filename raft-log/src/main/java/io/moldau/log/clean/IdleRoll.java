@@ -1,20 +1,22 @@
 package io.moldau.log.clean;
 
-/// When a log's newest segment is closed although no record comes that would close it.
+/// Decides when to roll the active segment although no append triggers a roll.
 ///
-/// Only closed segments are deleted and compacted. A segment in which nobody writes any more, or
-/// into which records trickle, would keep its old ones far beyond what their topic asks for.
+/// Only closed segments are deleted and compacted. Without this policy, a segment that receives few
+/// or no records would keep them much longer than the topic's configuration allows.
 ///
-/// @param segmentMs how long a segment may grow, its jitter taken off
-/// @param retentionMs how long records are kept; -1 for ever
+/// @param segmentMs `segment.ms` minus the segment's jitter
+/// @param retentionMs `retention.ms`; -1 for no limit
 public record IdleRoll(long segmentMs, long retentionMs) {
-    /// Records of long ago that are being copied here would otherwise get a segment at every look.
+    /// Caps the idle time required before a roll. Without an idle time, a producer that copies
+    /// records with old timestamps would cause a new segment at every check.
     private static final long REST_MS_MAX = 600_000;
 
-    /// From when on the segment is to be closed.
+    /// Returns the time at which the segment should be rolled.
     ///
-    /// @param firstTimestampMs of its oldest record, or when it was begun if that has none
-    /// @param lastAppendMs when something was last written to it, as far as this process knows
+    /// @param firstTimestampMs the timestamp of its first record, or its creation time if that has
+    ///     none
+    /// @param lastAppendMs the time of the last append known to this process
     public long dueMs(long firstTimestampMs, long lastAppendMs) {
         long idle = lastAppendMs + Math.min(segmentMs, REST_MS_MAX);
         return Math.min(

@@ -4,12 +4,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// SipHash-2-4 with 128 bits, of a record's key.
+/// Computes the 128-bit SipHash-2-4 of a record key.
 ///
-/// Two keys with the same hash are one key to the cleaner, and the older one's record would be
-/// lost. By chance that does not happen in 128 bits. On purpose it must not happen either: clients
-/// choose the keys, so the hash is keyed with a secret that no client knows and that each cleaning
-/// draws anew. (Kafka's MD5 has no secret, and is several times slower.) Belongs to one thread.
+/// The cleaner treats keys with equal hashes as equal, so a collision would lose the older record.
+/// 128 bits rule out accidental collisions. Clients choose the keys, so deliberate collisions are
+/// prevented by a secret hash key that is chosen randomly for each compaction. Kafka uses MD5,
+/// which has no secret and is several times slower. Not thread-safe.
 ///
 /// @see <a href="https://www.aumasson.jp/siphash/siphash.pdf">SipHash: a fast short-input PRF</a>
 final class KeyHash {
@@ -29,12 +29,12 @@ final class KeyHash {
         this.k1 = k1;
     }
 
-    /// @param seed secret, and another one for each cleaning
+    /// @param seed a secret that differs for each compaction
     static KeyHash seeded(long seed) {
         return new KeyHash(seed, Long.rotateLeft(seed, 29) * 0x9e3779b97f4a7c15L);
     }
 
-    /// The first 64 bits; the others are then to be had from [#high()].
+    /// Hashes a key and returns the first 64 bits. [#high()] then returns the other 64.
     long low(byte[] bytes, int from, int length) {
         v0 = k0 ^ 0x736f6d6570736575L;
         v1 = k1 ^ 0x646f72616e646f6dL ^ 0xee;
@@ -59,13 +59,13 @@ final class KeyHash {
         return high;
     }
 
-    /// What is left after the whole words, and the length in the topmost byte.
+    /// Returns the bytes after the last full word, with the length in the most significant byte.
     private static long lastWord(byte[] bytes, int tail, int end, int length) {
         long word = (long) length << 56;
         if (tail == end) {
             return word;
         }
-        if (length > Long.BYTES) { // Of the last eight bytes, those that are not yet absorbed.
+        if (length > Long.BYTES) { // Load the last eight bytes and drop those already absorbed.
             long last = (long) LONGS.get(bytes, end - Long.BYTES);
             return word | (last >>> (Byte.SIZE * (tail + Long.BYTES - end)));
         }

@@ -2,11 +2,10 @@ package io.moldau.log.clean;
 
 import io.moldau.log.batch.RecordReader;
 
-/// Some neighbouring records of a batch: the hashes of their keys, and what else decides whether
-/// they stay.
+/// The key hashes, offset deltas and tombstone flags of a chunk of consecutive records in a batch.
 ///
-/// All keys of a stretch are hashed before the first is looked up, so that [OffsetMap#approach] can
-/// have their slots on the way from memory at the same time. Belongs to one thread.
+/// All keys of a chunk are hashed before the first lookup, so that [OffsetMap#approach] can
+/// prefetch their slots in parallel. Not thread-safe.
 final class KeyStretch {
     private static final int RECORDS_MAX = 256;
 
@@ -22,9 +21,10 @@ final class KeyStretch {
         this.hash = hash;
     }
 
-    /// Reads the records that come next, which lie in `bytes`. False when there are none left.
+    /// Reads the next chunk from `records`, which reads from `bytes`. Returns false if no records
+    /// remain.
     ///
-    /// @throws io.moldau.log.batch.MalformedBatchException the bytes are no record
+    /// @throws io.moldau.log.batch.MalformedBatchException if a record is malformed
     boolean read(RecordReader records, byte[] bytes) {
         count = 0;
         while (count < RECORDS_MAX && !records.atEnd()) {
@@ -53,12 +53,13 @@ final class KeyStretch {
         return keys[index];
     }
 
-    /// False for a tombstone.
+    /// Returns false for a tombstone.
     boolean hasValue(int index) {
         return values[index];
     }
 
-    /// Half of the key's hash, as [#high]; of no meaning without a key.
+    /// Returns the first half of the key's hash; [#high] returns the second. Undefined for a record
+    /// without a key.
     long low(int index) {
         return lows[index];
     }

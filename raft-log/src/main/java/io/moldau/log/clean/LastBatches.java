@@ -3,10 +3,11 @@ package io.moldau.log.clean;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The last batch of each producer that is still remembered. It must stay, if without its records:
-/// otherwise a log that is read anew would not know which sequence comes next.
+/// The last batch of each active producer. Compaction must retain at least its header, so that the
+/// producer's next sequence number can be rebuilt from the log.
 public final class LastBatches {
-    /// @param lastOffset of its last batch of records; -1 when its epoch has none
+    /// @param lastOffset the last offset of the producer's last data batch; -1 if it has none in
+    ///     this epoch
     private record Last(short epoch, long lastOffset) {}
 
     private final Map<Long, Last> producers = new HashMap<>();
@@ -15,8 +16,9 @@ public final class LastBatches {
         producers.put(producerId, new Last(epoch, lastOffset));
     }
 
-    /// @param lastOffset of the batch
-    /// @param isControl a producer without records in its epoch has that epoch from a marker
+    /// @param lastOffset the last offset of the batch
+    /// @param isControl true for a marker, which is the only record of the epoch if the producer
+    ///     has no data batch in it
     boolean isLast(long producerId, short epoch, long lastOffset, boolean isControl) {
         var last = producers.get(producerId);
         if (last == null) {

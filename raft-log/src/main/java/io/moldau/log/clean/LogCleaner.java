@@ -10,26 +10,26 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Compacts one log: reads the last offset of each key from what is dirty, as far as there is
-/// memory for, and then writes everything up to there anew without what is outdated, one segment
-/// after the other. Belongs to one thread, which need not be the log's.
+/// Compacts one log. The first pass builds a map from each key to its last offset, covering as much
+/// of the dirty section as fits in memory. The second pass rewrites the segments up to that point
+/// without the obsolete records. Runs on a single thread, which need not be the log's shard thread.
 public final class LogCleaner {
-    /// Puts a finished segment in the place of others.
+    /// Replaces a group of segments with a cleaned segment.
     public interface Swap {
-        /// Whether that was done; false when the log has changed meanwhile.
+        /// Returns false if the log has changed concurrently and nothing was replaced.
         boolean replace(List<CleanSource> group, Segment cleaned);
     }
 
-    /// How much memory a cleaner may use.
+    /// The memory limits of one cleaner.
     ///
-    /// @param mapBytes for the keys
-    /// @param ioBytes for reading and as much for writing
-    /// @param loadFactor share of the keys' memory that may be filled
+    /// @param mapBytes the maximum size of the offset map
+    /// @param ioBytes the size of the read buffer, and also of the write buffer
+    /// @param loadFactor the maximum load factor of the offset map
     public record Memory(long mapBytes, int ioBytes, double loadFactor) {}
 
-    /// What was done.
+    /// The statistics of a compaction.
     ///
-    /// @param cleanedUpTo behind what is compacted now
+    /// @param cleanedUpTo the new first dirty offset
     public record Result(
             long cleanedUpTo,
             int keys,
@@ -38,7 +38,7 @@ public final class LogCleaner {
             long bytesRead,
             long bytesBefore,
             long bytesAfter) {
-        /// How much of the map's memory the keys took.
+        /// Returns the bytes that the keys occupied in the offset map.
         public long keyBytes() {
             return (long) keys * OffsetMap.SLOT_BYTES;
         }
@@ -56,7 +56,7 @@ public final class LogCleaner {
     private long bytesBefore;
     private long bytesAfter;
 
-    /// @param seed of the hash of keys, which no client may know
+    /// @param seed the secret for the key hash, which clients must not know
     public LogCleaner(CleanJob job, Memory memory, long seed, Pace pace, Swap swap) {
         this.job = job;
         this.pace = pace;
@@ -67,9 +67,10 @@ public final class LogCleaner {
         this.output = ByteBuffer.allocate(Math.max(4096, memory.ioBytes()));
     }
 
-    /// @throws CleaningStoppedException it was told to stop, or the log has changed meanwhile
-    /// @throws DamagedLogException what is damaged, and where
-    /// @throws java.io.UncheckedIOException the disk refused
+    /// @throws CleaningStoppedException if the compaction is cancelled or the log has changed
+    ///     concurrently
+    /// @throws DamagedLogException if a segment is corrupt
+    /// @throws java.io.UncheckedIOException on a disk error
     public Result clean() {
         job.secure().run();
         long end = new MapBuilder().build();
@@ -96,7 +97,7 @@ public final class LogCleaner {
                 bytesAfter);
     }
 
-    /// Neighbours that fit into one segment together are written into one.
+    /// Groups consecutive segments that fit into one segment.
     private List<List<CleanSource>> groups(long end) {
         var groups = new ArrayList<List<CleanSource>>();
         var group = new ArrayList<CleanSource>();
@@ -142,7 +143,7 @@ public final class LogCleaner {
             if (changed) {
                 inPlace = swap.replace(group, cleaned);
                 if (!inPlace) {
-                    throw new CleaningStoppedException("the log has changed");
+                    throw new CleaningStoppedException("the log changed during compaction");
                 }
             }
         } finally {
@@ -182,15 +183,15 @@ public final class LogCleaner {
         }
     }
 
-    /// Its checksum is right and its records are not: nobody can read them.
+    /// Treats malformed records with a valid CRC as corruption, because no consumer can read them.
     private DamagedLogException malformed(MalformedBatchException e) {
         var damage = stream.damaged(e.getMessage());
         damage.addSuppressed(e);
         return damage;
     }
 
-    /// The fate of all transactional batches from source `index` on; read once, and only from a log
-    /// that has any.
+    /// Returns the aborted transactions from source `index` on. The markers are scanned lazily, so
+    /// a log without transactions is not scanned.
     private Transactions transactionsFrom(int index) {
         if (transactions == null || index < transactionsFrom) {
             var all = new ArrayList<>(job.sources().subList(index, job.sources().size()));
@@ -206,7 +207,7 @@ public final class LogCleaner {
         private final BatchPayload payload = new BatchPayload();
         private final RecordReader records = new RecordReader();
 
-        /// Returns the offset behind what the map knows of.
+        /// Returns the first offset that the map does not cover.
         long build() {
             for (int i = 0; i < job.sources().size(); i++) {
                 var source = job.sources().get(i);
@@ -218,7 +219,7 @@ public final class LogCleaner {
             return job.sources().getLast().endOffset();
         }
 
-        /// False when the map is full.
+        /// Returns false if the map is full.
         private boolean read(CleanSource source, int index) {
             stream.open(source, 0);
             while (stream.next()) {

@@ -2,15 +2,15 @@ package io.moldau.log.clean;
 
 import java.util.Arrays;
 
-/// The last offset of each key, in memory of a fixed size, without an object for any of them. Keys
-/// are known by their [KeyHash].
+/// A fixed-size map from the [KeyHash] of a key to its last offset, without an object per entry.
 ///
 /// ```
 /// slot: hash, low i64 | hash, high i64 | last offset + 1 i64     (24 bytes; all zero when free)
 /// ```
 ///
-/// Open addressing with linear probing: a chain of slots lies in one or two cache lines. Full at
-/// nine tenths or less, beyond which chains get long. Belongs to one thread.
+/// Uses open addressing with linear probing, so a probe sequence usually spans one or two cache
+/// lines. The load factor should not exceed 0.9, above which probe sequences get long. Not
+/// thread-safe.
 final class OffsetMap {
     static final int SLOT_BYTES = 24;
 
@@ -22,11 +22,12 @@ final class OffsetMap {
     private final int entriesMax;
     private int entries;
     private long lastOffset = -1;
-    long approached; // Wanted by nobody, but a read of which nothing is kept is left out.
+    long approached; // Never read; keeps the JIT compiler from removing the prefetch loads.
 
-    /// @param entriesWanted for so many keys there is room, unless the bound says otherwise
-    /// @param bytesMax how much memory the map may take
-    /// @param loadFactor share of the slots that may be taken
+    /// @param entriesWanted the number of keys to make space for, unless `bytesMax` is reached
+    ///     first
+    /// @param bytesMax the maximum size of the map
+    /// @param loadFactor the maximum fraction of occupied slots
     OffsetMap(long entriesWanted, long bytesMax, double loadFactor) {
         long wanted = (long) (entriesWanted / loadFactor) + 2;
         long affordable = Math.max(2, bytesMax / SLOT_BYTES);
@@ -35,9 +36,8 @@ final class OffsetMap {
         entriesMax = Math.clamp((long) (slotCount * loadFactor), 1, slotCount - 1);
     }
 
-    /// Has memory bring the slots of all these keys at once. The lookups that follow would
-    /// otherwise wait for one after the other, which is most of what they cost in a map of many
-    /// megabytes.
+    /// Prefetches the slots of all keys in the chunk. Otherwise each lookup would wait for its own
+    /// cache miss, which dominates the cost in a map of many megabytes.
     void approach(KeyStretch keys) {
         long seen = 0;
         for (int i = 0; i < keys.count(); i++) {
@@ -46,8 +46,8 @@ final class OffsetMap {
         approached = seen;
     }
 
-    /// Remembers that a key stands at `offset`, behind whatever was put before. False when there is
-    /// no room for another key.
+    /// Maps a key to `offset`, which must be higher than all earlier offsets. Returns false if the
+    /// key is new and the map is full.
     boolean put(long low, long high, long offset) {
         int slot = find(low, high);
         if (slots[slot + 2] == 0) {
@@ -63,12 +63,12 @@ final class OffsetMap {
         return true;
     }
 
-    /// The last offset at which a key stands; -1 when it is not here.
+    /// Returns the last offset of a key, or -1 if the key is absent.
     long get(long low, long high) {
         return slots[find(low, high) + 2] - 1;
     }
 
-    /// Where the key's slot is, or the free one that it would take.
+    /// Returns the array index of the key's slot, or of the free slot that it would use.
     private int find(long low, long high) {
         int index = home(low);
         while (true) {
@@ -80,22 +80,21 @@ final class OffsetMap {
         }
     }
 
-    /// The upper half of a product spreads the hash over any number of slots.
+    /// Maps the hash to a slot with the upper half of a product, which works for any slot count.
     private int home(long low) {
         return (int) Math.unsignedMultiplyHigh(low, slotCount);
     }
 
-    /// There is nothing more to be put up to `offset`: what has no key does not count.
+    /// Records that the map covers all offsets up to `offset`, including those without a key.
     void sees(long offset) {
         lastOffset = offset;
     }
 
-    /// Keys in the map.
     int size() {
         return entries;
     }
 
-    /// Up to where the map knows all keys; -1 when nowhere.
+    /// Returns the last offset that the map covers, or -1 if it covers none.
     long lastOffset() {
         return lastOffset;
     }

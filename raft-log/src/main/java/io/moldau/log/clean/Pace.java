@@ -1,12 +1,12 @@
 package io.moldau.log.clean;
 
-/// Is told of every piece that a cleaner reads and writes.
+/// Throttles a cleaner. Called after each read and write.
 @FunctionalInterface
 public interface Pace {
     Pace UNBOUND = _ -> {};
 
-    /// Returns when the cleaner may go on.
+    /// Accounts for the bytes and blocks until the cleaner may continue.
     ///
-    /// @throws CleaningStoppedException the cleaner is to stop
+    /// @throws CleaningStoppedException if the cleaner must stop
     void spend(int bytes);
 }

@@ -2,23 +2,25 @@ package io.moldau.log.clean;
 
 import java.util.List;
 
-/// How long and how much a log keeps.
+/// The time and size limits for a log's retention.
 ///
-/// @param retentionMs age of a segment's latest record beyond which the segment goes; -1 for ever
-/// @param retentionBytes size of the log that is always kept; -1 for no bound
+/// @param retentionMs a segment is deleted when its newest record is older than this; -1 for no
+///     limit
+/// @param retentionBytes size-based retention does not shrink the log below this; -1 for no limit
 public record Retention(long retentionMs, long retentionBytes) {
-    /// Everything is kept.
+    /// Retains everything.
     public static final Retention NONE = new Retention(-1, -1);
 
-    /// A segment as retention sees it.
+    /// The size and age of a segment.
     ///
-    /// @param largestTimestampMs of its records, or of its last change when they carry none
+    /// @param largestTimestampMs the largest record timestamp, or the file's modification time if
+    ///     the records have none
     public record Candidate(long sizeBytes, long largestTimestampMs) {}
 
-    /// How many segments go, counted from the oldest. Retention never leaves a hole: it stops at
-    /// the first segment that stays.
+    /// Returns the number of segments to delete, counted from the oldest. Stops at the first
+    /// retained segment, so that the log has no gap.
     ///
-    /// @param segments from the oldest to the newest
+    /// @param segments oldest first
     public int expired(List<Candidate> segments, long nowMs) {
         return Math.max(expiredByTime(segments, nowMs), expiredBySize(segments));
     }
@@ -34,8 +36,8 @@ public record Retention(long retentionMs, long retentionBytes) {
         return count;
     }
 
-    /// From when on a segment may go for its age; never, for [Long#MAX_VALUE]. A time stamp in the
-    /// future counts as it is: whoever wrote it asked for that much more time.
+    /// Returns the time at which a segment expires, or [Long#MAX_VALUE] if it never does. A
+    /// timestamp in the future is not capped and extends the retention accordingly.
     ///
     /// @param largestTimestampMs as in [Candidate]
     public long expiryMs(long largestTimestampMs) {
@@ -43,7 +45,7 @@ public record Retention(long retentionMs, long retentionBytes) {
         return retentionMs < 0 || due < largestTimestampMs ? Long.MAX_VALUE : due;
     }
 
-    /// A segment goes only if what stays is still at least `retentionBytes`.
+    /// A segment is deleted only if at least `retentionBytes` remain.
     private int expiredBySize(List<Candidate> segments) {
         if (retentionBytes < 0) {
             return 0;

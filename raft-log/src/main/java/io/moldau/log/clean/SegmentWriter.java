@@ -4,8 +4,8 @@ import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentNames;
 import java.nio.ByteBuffer;
 
-/// Writes the segment that takes the place of some others, under names that a crash makes void.
-/// Belongs to one thread.
+/// Writes the segment that replaces a group of segments. Its files have the `.cleaned` suffix, so
+/// recovery deletes them after a crash. Not thread-safe.
 final class SegmentWriter {
     private final CleanJob job;
     private final ByteBuffer buffer;
@@ -51,7 +51,7 @@ final class SegmentWriter {
         pace.spend(count);
     }
 
-    /// The segment with its indexes, all of it on the platter.
+    /// Seals the segment, syncs it and its indexes to disk, and returns it.
     Segment finish() {
         flush();
         segment.seal();

@@ -6,7 +6,7 @@ import io.moldau.log.batch.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Reads the markers of a stretch of the log.
+/// Reads the transaction markers of a range of segments.
 final class TransactionScan {
     /// A marker's key: version i16, type i16.
     private static final int TYPE_AT_IN_KEY = 2;

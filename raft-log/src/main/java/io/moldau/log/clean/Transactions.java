@@ -5,16 +5,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Which transactions of a stretch of the log were aborted, by its markers alone: what becomes of a
-/// producer's batch is decided by that producer's next marker.
+/// The aborted transactions in a range of the log, derived from the markers alone: the outcome of a
+/// transactional batch is given by its producer's next marker.
 final class Transactions {
-    /// @param from offset of the producer's marker before; the batches between the two are aborted
+    /// @param from the offset of the producer's previous marker; its batches between the two
+    ///     markers are aborted
     private record Abort(long from, long marker) {}
 
     private final Map<Long, Long> lastMarkers = new HashMap<>();
     private final Map<Long, List<Abort>> aborts = new HashMap<>();
 
-    /// Takes note of the next marker.
+    /// Records a marker. Markers must be passed in offset order.
     void onMarker(long producerId, long offset, boolean commits) {
         var before = lastMarkers.put(producerId, offset);
         if (!commits) {
@@ -23,7 +24,7 @@ final class Transactions {
         }
     }
 
-    /// Whether the producer's transactional batch at `offset` was aborted.
+    /// Returns true if the producer's transactional batch at `offset` was aborted.
     boolean isAborted(long producerId, long offset) {
         var list = aborts.get(producerId);
         if (list == null) {

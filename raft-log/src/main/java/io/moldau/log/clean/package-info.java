@@ -1,11 +1,9 @@
-/// What of a log may go: which segments retention gives up, and which records compaction.
+/// Retention and log compaction: which segments are deleted and which records are removed.
 ///
-/// What lives here: decisions over plain values; and the cleaner, which reads closed segments and
-/// writes new ones beside them on a thread of its own. Putting them in their place is `log`'s. What
-/// it may touch: one segment's files (`log.segment`), the batch format (`log.batch`), the disk. Who
-/// calls it: `log`, and whoever runs cleaners.
+/// The decisions are pure functions of plain values. The cleaner reads closed segments and writes
+/// new ones next to them on a separate thread; the `log` package swaps them in.
 ///
-/// Source: KIP-58 and KIP-354 (lags), KIP-534 (delete horizons).
+/// See KIP-58 and KIP-354 (compaction lag) and KIP-534 (delete horizon).
 @NullMarked
 package io.moldau.log.clean;
 

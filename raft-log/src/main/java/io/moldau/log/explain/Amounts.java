@@ -2,7 +2,7 @@ package io.moldau.log.explain;
 
 import java.util.Locale;
 
-/// Times and sizes as people say them: in one unit, the largest that fits.
+/// Formats durations and sizes for display, in the largest suitable unit.
 public final class Amounts {
     private static final long SECOND_MS = 1_000;
     private static final long MINUTE_MS = 60 * SECOND_MS;

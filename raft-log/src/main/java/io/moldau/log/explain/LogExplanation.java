@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Explains every segment of one log by the rules that act on it. Pure: the time is given.
+/// Explains the next action for each segment of a log under its retention and compaction settings.
+/// Does no I/O and takes the time as an argument.
 public final class LogExplanation {
     private final LogFacts log;
     private final LogConfig config;
@@ -40,7 +41,7 @@ public final class LogExplanation {
                         nowMs);
     }
 
-    /// One report for each segment, from the oldest to the newest.
+    /// Returns one report per segment, oldest first.
     ///
     /// @param checkEveryMs `log.retention.check.interval.ms`
     public static List<SegmentReport> of(
@@ -58,7 +59,7 @@ public final class LogExplanation {
         boolean active = index == log.segments().size() - 1;
         if (active && segment.sizeBytes() == 0) {
             return new SegmentReport(
-                    segment, true, Fate.KEPT, Long.MAX_VALUE, "empty: the next record comes here");
+                    segment, true, Fate.KEPT, Long.MAX_VALUE, "empty active segment");
         }
         if (index < expired) {
             return expired(segment, active);
@@ -73,7 +74,7 @@ public final class LogExplanation {
         return config.deletes() ? both(compaction, closed(index, segment)) : compaction;
     }
 
-    /// The sooner of the two, and both reasons.
+    /// Returns the earlier action, with the reasons of both.
     private static SegmentReport both(SegmentReport compaction, SegmentReport deletion) {
         var sooner = compaction.dueMs() <= deletion.dueMs() ? compaction : deletion;
         return new SegmentReport(
@@ -88,7 +89,7 @@ public final class LogExplanation {
         var plan = log.cleaning();
         if (segment.endOffset() <= log.cleanedUpTo()) {
             return new SegmentReport(
-                    segment, false, Fate.KEPT, Long.MAX_VALUE, "compacted already");
+                    segment, false, Fate.KEPT, Long.MAX_VALUE, "already compacted");
         }
         if (index < plan.segments()) {
             return plan.due()
@@ -102,7 +103,7 @@ public final class LogExplanation {
                     false,
                     Fate.COMPACTED,
                     Long.MAX_VALUE,
-                    "not all its records are committed, decided and on the disk: that is so up to offset %s"
+                    "only records below offset %s are committed, flushed and not in an open transaction"
                             .formatted(log.cleanableEnd()));
         }
         long lagMs = config.minCompactionLagMs();
@@ -117,13 +118,13 @@ public final class LogExplanation {
                             .formatted(newest(segment), Amounts.time(lagMs)));
         }
         return new SegmentReport(
-                segment, false, Fate.COMPACTED, Long.MAX_VALUE, "an older segment has to wait");
+                segment, false, Fate.COMPACTED, Long.MAX_VALUE, "an older segment cannot be compacted yet");
     }
 
     private String whyDue() {
         var plan = log.cleaning();
         return plan.overdue()
-                ? "max.compaction.lag.ms, %s, is over: compacted next"
+                ? "max.compaction.lag.ms, %s, is exceeded: compacted next"
                         .formatted(Amounts.time(config.maxCompactionLagMs()))
                 : "dirty ratio %s > min.cleanable.dirty.ratio %s: compacted next"
                         .formatted(
@@ -146,7 +147,7 @@ public final class LogExplanation {
         var cause = expiredBy(segment);
         if (segment.endOffset() > highWatermark) {
             var why =
-                    "%s, but the records are not all committed: the high watermark is %s"
+                    "%s, but not all records are committed: the high watermark is %s"
                             .formatted(cause, highWatermark);
             return new SegmentReport(segment, active, Fate.DELETED, Long.MAX_VALUE, why);
         }
@@ -157,7 +158,7 @@ public final class LogExplanation {
     private String expiredBy(LogFacts.Segment segment) {
         return nowMs >= retention.expiryMs(segment.largestTimestampMs())
                 ? newest(segment) + ", retention.ms is " + Amounts.time(retention.retentionMs())
-                : "the log has %s, retention.bytes is %s"
+                : "the log size is %s, retention.bytes is %s"
                         .formatted(
                                 Amounts.size(log.sizeBytes()),
                                 Amounts.size(retention.retentionBytes()));
@@ -176,11 +177,11 @@ public final class LogExplanation {
                         .dueMs(segment.startedMs(), log.lastAppendMs());
         if (!config.deletes() && !config.compacts()) {
             return new SegmentReport(
-                    segment, true, Fate.KEPT, Long.MAX_VALUE, "active; cleanup.policy is empty");
+                    segment, true, Fate.KEPT, Long.MAX_VALUE, "active segment; cleanup.policy is empty");
         }
-        var full = "or when it reaches " + Amounts.size(config.segmentBytes());
+        var full = "when it reaches " + Amounts.size(config.segmentBytes());
         var why =
-                "active segment; %s; closes %s, %s%s"
+                "active segment; %s; rolls %s%s%s"
                         .formatted(newest(segment), in(dueMs), full, goneOtherwise(segment));
         return new SegmentReport(segment, true, Fate.CLOSED, dueMs, why);
     }
@@ -189,14 +190,14 @@ public final class LogExplanation {
         long expiryMs = retention.expiryMs(segment.largestTimestampMs());
         return expiryMs == Long.MAX_VALUE
                 ? ""
-                : "; deleted in %s if nothing more comes".formatted(Amounts.time(expiryMs - nowMs));
+                : "; deleted in %s if no more records arrive".formatted(Amounts.time(expiryMs - nowMs));
     }
 
     private String in(long dueMs) {
         if (dueMs == Long.MAX_VALUE) {
-            return "never for its age";
+            return "";
         }
-        return dueMs <= nowMs ? soon : "in " + Amounts.time(dueMs - nowMs);
+        return (dueMs <= nowMs ? soon : "in " + Amounts.time(dueMs - nowMs)) + ", or ";
     }
 
     private SegmentReport closed(int index, LogFacts.Segment segment) {
@@ -206,7 +207,7 @@ public final class LogExplanation {
                     false,
                     Fate.KEPT,
                     Long.MAX_VALUE,
-                    "kept for ever: cleanup.policy is empty");
+                    "retained indefinitely: cleanup.policy is empty");
         }
         long expiryMs = retention.expiryMs(segment.largestTimestampMs());
         if (expiryMs == Long.MAX_VALUE) {
@@ -215,7 +216,7 @@ public final class LogExplanation {
         }
         if (expiryMs <= nowMs) {
             var why =
-                    newest(segment) + ", but an older segment stays, and retention leaves no hole";
+                    newest(segment) + ", but an older segment is retained, and segments are deleted in order";
             return new SegmentReport(segment, false, Fate.DELETED, Long.MAX_VALUE, why);
         }
         var why =
@@ -227,16 +228,16 @@ public final class LogExplanation {
         return new SegmentReport(segment, false, Fate.DELETED, expiryMs, why);
     }
 
-    /// How much more must be written before size takes this segment away.
+    /// Describes how much more must be written before size-based retention deletes this segment.
     private String roomLeft(int index) {
         if (retention.retentionBytes() < 0) {
-            return "and so is retention.bytes: kept for ever";
+            return "retention.bytes is -1: retained indefinitely";
         }
         long behind = 0;
         for (var later : log.segments().subList(index + 1, log.segments().size())) {
             behind += later.sizeBytes();
         }
-        return "retention.bytes is %s: deleted after %s more"
+        return "retention.bytes is %s: deleted after another %s is written"
                 .formatted(
                         Amounts.size(retention.retentionBytes()),
                         Amounts.size(Math.max(0, retention.retentionBytes() - behind)));

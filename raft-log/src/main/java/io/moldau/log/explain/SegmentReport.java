@@ -2,20 +2,20 @@ package io.moldau.log.explain;
 
 import io.moldau.log.LogFacts;
 
-/// One segment and what comes next for it.
+/// The next action for one segment.
 ///
-/// @param active whether it is being written
-/// @param next what will happen to it, as far as can be seen
-/// @param dueMs from when on; in the past or now for what happens at the next check, and
-///   [Long#MAX_VALUE] where only more records could bring it about
-/// @param why a sentence for people: why then, or why not yet
+/// @param active true for the active segment
+/// @param next the next expected action
+/// @param dueMs when the action is due: now or in the past if it happens at the next check, and
+///     [Long#MAX_VALUE] if time alone does not trigger it
+/// @param why a human-readable reason for the due time
 public record SegmentReport(
         LogFacts.Segment segment, boolean active, Fate next, long dueMs, String why) {
-    /// What can happen to a segment next.
+    /// The next action for a segment. The admin endpoint prints the constants' names.
     public enum Fate {
-        /// Nothing.
+        /// No action.
         KEPT,
-        /// Being closed, so that it can be deleted or compacted.
+        /// The segment is rolled, so that it can be deleted or compacted.
         CLOSED,
         DELETED,
         COMPACTED

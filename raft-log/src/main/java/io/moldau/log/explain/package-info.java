@@ -1,7 +1,7 @@
-/// What will become of a log's segments, when, and why not yet: for people.
+/// Explains to operators when each segment of a log will be rolled, deleted or compacted, and why.
 ///
-/// What lives here: sentences over plain values, by the same rules that `log.clean` decides by.
-/// What it may touch: `log`'s values and `log.clean`. Who calls it: the operator's port.
+/// The explanations are pure functions that use the same rules as `log.clean`. The admin endpoint
+/// serves them.
 @NullMarked
 package io.moldau.log.explain;
 

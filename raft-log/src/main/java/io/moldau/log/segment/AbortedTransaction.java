@@ -1,9 +1,9 @@
 package io.moldau.log.segment;
 
-/// A transaction that was aborted: of its records, readers of committed ones see none.
+/// An aborted transaction, whose records `read_committed` consumers skip.
 ///
-/// @param firstOffset of its first record in this partition
-/// @param lastOffset of the marker that ended it
-/// @param lastStableOffset below it all transactions had ended when this one did
+/// @param firstOffset the offset of its first record in this partition
+/// @param lastOffset the offset of its abort marker
+/// @param lastStableOffset the last stable offset when the transaction was aborted
 public record AbortedTransaction(
         long producerId, long firstOffset, long lastOffset, long lastStableOffset) {}

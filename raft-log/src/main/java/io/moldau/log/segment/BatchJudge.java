@@ -2,11 +2,12 @@ package io.moldau.log.segment;
 
 import org.jspecify.annotations.Nullable;
 
-/// Says of each batch whose size, checksum and place are right whether it can be what was written.
+/// An additional check for batches whose size, CRC and offsets are valid.
 @FunctionalInterface
 public interface BatchJudge {
     BatchJudge NONE = _ -> null;
 
-    /// What is wrong with the batch; null when nothing is. The scanner is the caller's.
+    /// Returns the reason why the scanner's current batch is invalid, or null if it is valid. Must
+    /// not advance the scanner.
     @Nullable String flawOf(BatchScanner batch);
 }

@@ -5,15 +5,15 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Walks the batches of a stretch of a file, from header to header.
+/// Iterates over the batches in a range of a file.
 ///
-/// Stops at the end of the stretch, or where no whole and sane batch follows: then [#flaw()] says
-/// what is wrong there. Belongs to one thread.
+/// Stops at the end of the range or at the first incomplete or invalid batch, which [#flaw()] then
+/// describes. Not thread-safe.
 public final class BatchScanner {
     private static final int ATTRIBUTES_AT = 21;
-    private static final String WRONG_CRC = "wrong CRC";
+    private static final String WRONG_CRC = "CRC mismatch";
 
-    /// Read at first, when it is not known how large batches are here.
+    /// The size of the first read, when the typical batch size is not known yet.
     private static final int GLANCE_BYTES = 512;
 
     private final ByteSource file;
@@ -29,10 +29,10 @@ public final class BatchScanner {
     private String flaw;
     private long flawedEndOffset = -1;
 
-    /// @param scratch memory to read through, at least as large as a header; used by nobody else
-    ///   meanwhile
-    /// @param end where the stretch ends, which should be the end of a batch
-    /// @param checksCrc whether the batches' content is looked at, too
+    /// @param scratch the read buffer, at least as large as a batch header; the scanner needs
+    ///     exclusive use of it
+    /// @param end the end of the range, which should be the end of a batch
+    /// @param checksCrc true to read each batch entirely and verify its CRC
     public BatchScanner(
             ByteSource file, ByteBuffer scratch, long start, long end, boolean checksCrc) {
         this.file = file;
@@ -45,7 +45,7 @@ public final class BatchScanner {
         buffer.clear().limit(0);
     }
 
-    /// Steps to the next batch. False at the end, sane or not.
+    /// Advances to the next batch. Returns false at the end of the range or at an invalid batch.
     public boolean next() {
         stepBytes = sizeBytes;
         position += stepBytes;
@@ -54,7 +54,7 @@ public final class BatchScanner {
             return false;
         }
         if (end - position < BatchLayout.HEADER_BYTES || !locate(BatchLayout.HEADER_BYTES)) {
-            return flawed("the file ends within a header");
+            return flawed("the file ends inside a batch header");
         }
         return checkHeader() && (!checksCrc || checkCrc());
     }
@@ -62,16 +62,16 @@ public final class BatchScanner {
     private boolean checkHeader() {
         long size = BatchLayout.sizeBytes(buffer, headerAt);
         if (size < BatchLayout.HEADER_BYTES || size > Integer.MAX_VALUE) {
-            return flawed("batch of impossible size " + size);
+            return flawed("invalid batch size " + size);
         }
         if (BatchLayout.magic(buffer, headerAt) != BatchLayout.MAGIC) {
-            return flawed("message format v" + BatchLayout.magic(buffer, headerAt));
+            return flawed("unsupported message format v" + BatchLayout.magic(buffer, headerAt));
         }
         if (size > end - position) {
-            return flawed("batch of %s bytes ends after %s".formatted(size, end - position));
+            return flawed("batch of %s bytes is truncated after %s bytes".formatted(size, end - position));
         }
         if (baseOffset() < 0 || BatchLayout.lastOffsetDelta(buffer, headerAt) < 0) {
-            return flawed("batch of impossible offsets");
+            return flawed("negative base offset or last offset delta");
         }
         sizeBytes = (int) size;
         return true;
@@ -89,20 +89,20 @@ public final class BatchScanner {
             crc.update(buffer.slice(index, count));
             at += count;
             if (at < batchEnd && !fill(at)) {
-                return flawed("the file ends within a batch");
+                return flawed("the file ends inside a batch");
             }
         }
         if ((int) crc.getValue() != stored) {
             flawedEndOffset = batchEndOffset;
             return flawed(WRONG_CRC);
         }
-        // The header may have left the buffer.
+        // The header may no longer be in the buffer.
         return locate(BatchLayout.HEADER_BYTES);
     }
 
-    /// Reads the batch whole and compares its checksum, where [#next()] does not.
+    /// Reads the whole batch and verifies its CRC, for a scanner whose [#next()] does not.
     ///
-    /// @return whether it is as it was written; else [#flaw()] says so, and the walk is over
+    /// @return true if the CRC matches; otherwise [#flaw()] is set and the scan has ended
     public boolean checkWhole() {
         if (BatchLayout.computeCrc(wholeBatch(), 0, sizeBytes)
                 == BatchLayout.crc(buffer, headerAt)) {
@@ -118,7 +118,8 @@ public final class BatchScanner {
         return false;
     }
 
-    /// Sees to it that `count` bytes from the batch's beginning on are in the buffer.
+    /// Loads the first `count` bytes of the current batch into the buffer. Returns false if the
+    /// range has fewer.
     private boolean locate(int count) {
         if (position < bufferStart || position + count > bufferEnd()) {
             fill(position);
@@ -136,8 +137,8 @@ public final class BatchScanner {
         return buffer.hasRemaining();
     }
 
-    /// As much as the buffer takes, but of large batches only the headers: more than one of those
-    /// does not fit into it.
+    /// Returns the size of the next read: the whole buffer, or only a header if the previous batch
+    /// was so large that the buffer would not hold two.
     private int fillBytes() {
         if (checksCrc) {
             return buffer.capacity();
@@ -152,18 +153,20 @@ public final class BatchScanner {
         return bufferStart + buffer.limit();
     }
 
-    /// What is wrong at [#position()]; null if the stretch ended as it should.
+    /// Returns the reason why the batch at [#position()] is invalid, or null if no invalid batch
+    /// was found.
     public @Nullable String flaw() {
         return flaw;
     }
 
-    /// The first offset behind a batch whose content is damaged, as its header has it; -1 when
-    /// already the header is wrong.
+    /// Returns the end offset in the header of a batch with a CRC mismatch, or -1 if the header
+    /// itself is invalid.
     long flawedEndOffset() {
         return flawedEndOffset;
     }
 
-    /// Where the batch begins in the file; after the last one, where the good part ends.
+    /// Returns the file position of the current batch or, after the scan has ended, the end of the
+    /// valid batches.
     public long position() {
         return position;
     }
@@ -172,7 +175,8 @@ public final class BatchScanner {
         return sizeBytes;
     }
 
-    /// The buffer that holds the header, at index [#headerAt()], until the next step.
+    /// Returns the buffer that holds the current header at index [#headerAt()]. Valid until
+    /// [#next()].
     public ByteBuffer header() {
         return buffer;
     }
@@ -181,7 +185,7 @@ public final class BatchScanner {
         return headerAt;
     }
 
-    /// The whole batch, in a buffer of its own.
+    /// Reads the whole batch into a new buffer.
     public ByteBuffer wholeBatch() {
         var batch = ByteBuffer.allocate(sizeBytes);
         file.read(batch, position);
@@ -196,14 +200,15 @@ public final class BatchScanner {
         return BatchLayout.lastOffset(buffer, headerAt);
     }
 
-    /// Whether consumers get anything of it: not what ends a transaction, nor what compaction has
-    /// emptied.
+    /// Returns true if the batch has records for consumers: it is neither a control batch nor
+    /// emptied by compaction.
     public boolean hasRecordsForReaders() {
         return BatchLayout.recordCount(buffer, headerAt) > 0
                 && !BatchLayout.isControl(buffer, headerAt);
     }
 
-    /// The time stamp of its first record, or the largest where the header does not tell.
+    /// Returns the timestamp of the first record, or the max timestamp if the header does not
+    /// contain the former.
     public long firstTimestamp() {
         return BatchLayout.hasAppendTime(buffer, headerAt)
                         || BatchLayout.hasDeleteHorizon(buffer, headerAt)
@@ -215,7 +220,7 @@ public final class BatchScanner {
         return BatchLayout.leaderEpoch(buffer, headerAt);
     }
 
-    /// The largest of its records' time stamps; -1 when compaction has left none of them.
+    /// Returns the largest record timestamp, or -1 if compaction has removed all records.
     public long maxTimestamp() {
         return BatchLayout.recordCount(buffer, headerAt) == 0
                 ? BatchLayout.NO_TIMESTAMP

@@ -1,6 +1,6 @@
 package io.moldau.log.segment;
 
-/// Is shown one batch after the other, the scanner standing on it.
+/// Receives each batch in turn, as a scanner that is positioned on it.
 @FunctionalInterface
 public interface BatchVisitor {
     void visit(BatchScanner batch);

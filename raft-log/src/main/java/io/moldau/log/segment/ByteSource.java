@@ -2,10 +2,11 @@ package io.moldau.log.segment;
 
 import java.nio.ByteBuffer;
 
-/// Bytes that are read by position.
+/// A source of bytes that supports positional reads.
 public interface ByteSource {
-    /// Fills `target` from `position` on as far as there are bytes. Returns how many came.
+    /// Reads from `position` until `target` is full or the source ends. Returns the number of bytes
+    /// read.
     ///
-    /// @throws java.io.UncheckedIOException the disk refused
+    /// @throws java.io.UncheckedIOException on a disk error
     int read(ByteBuffer target, long position);
 }

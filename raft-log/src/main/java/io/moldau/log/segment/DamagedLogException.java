@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.Serial;
 import java.io.UncheckedIOException;
 
-/// A reader met bytes that are not what was written. Whoever owns the log takes it out of service:
-/// what [#damage()] names must come from another replica.
+/// Thrown if a read detects corruption. The log's owner takes the log out of service, and the
+/// records that [#damage()] identifies must be replicated again from another replica.
 public final class DamagedLogException extends UncheckedIOException {
     @Serial private static final long serialVersionUID = 1;
 

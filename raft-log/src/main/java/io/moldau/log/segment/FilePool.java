@@ -7,10 +7,10 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The bounded set of descriptors that a log directory keeps open. Any thread.
+/// A bounded cache of the open files of one log directory. Thread-safe.
 ///
-/// What the pool gives up stays open for those who still hold it, so eviction never breaks an
-/// append or a slice on its way to a socket.
+/// An evicted file stays open until its last reference is released, so eviction never breaks an
+/// append or a slice that is being sent.
 public final class FilePool implements AutoCloseable {
     private static final Duration IDLE = Duration.ofSeconds(30);
 
@@ -26,7 +26,8 @@ public final class FilePool implements AutoCloseable {
                         .maximumSize(maxOpenFiles)
                         .expireAfterAccess(IDLE)
                         .ticker(ticker)
-                        // Evicts before the next file is opened: the bound is the process's ulimit.
+                        // Evict synchronously, before the next file is opened, to stay within the
+                        // ulimit.
                         .executor(Runnable::run)
                         .removalListener((PooledFile _, OpenFile file, RemovalCause _) -> {
                             if (file != null) {
@@ -45,7 +46,7 @@ public final class FilePool implements AutoCloseable {
             }
             if (file.tryRetain()) {
                 if (key.isDeleted()) {
-                    open.invalidate(key); // Lost the race against its owner: keep nothing of it.
+                    open.invalidate(key); // The file was deleted concurrently; do not cache it.
                 }
                 return file;
             }
@@ -53,7 +54,7 @@ public final class FilePool implements AutoCloseable {
         }
     }
 
-    /// Closes what nobody has used for a while. To be called now and then.
+    /// Closes files that have not been used recently. Call periodically.
     public void closeIdle() {
         open.cleanUp();
     }
@@ -67,8 +68,9 @@ public final class FilePool implements AutoCloseable {
         open.invalidate(key);
     }
 
-    /// Opened before it is kept: while the disk takes its time over one, all others are served.
-    /// Null when its owner has let go of it meanwhile, and made another file of its name perhaps.
+    /// Opens the file before adding it to the cache, so that a slow open does not block access to
+    /// other files. Returns null if the owner has evicted the file meanwhile, since it may have
+    /// created another file of the same name.
     private @Nullable OpenFile opened(PooledFile key) {
         int generation = key.generation();
         var fresh = key.open();
@@ -79,7 +81,8 @@ public final class FilePool implements AutoCloseable {
         return kept;
     }
 
-    /// Lets go of all; what others hold stays open until they release it.
+    /// Releases the pool's references. Files that are still in use stay open until they are
+    /// released.
     @Override
     public void close() {
         open.invalidateAll();

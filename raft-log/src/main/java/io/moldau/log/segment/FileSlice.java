@@ -3,27 +3,28 @@ package io.moldau.log.segment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/// A stretch of one segment file that stays readable until it is released, whatever becomes of the
-/// segment meanwhile.
+/// A reference-counted range of a segment file. It stays readable until it is released, even if the
+/// segment is deleted.
 ///
-/// Born with one reference, which belongs to the receiver. Any thread may read, retain and release.
+/// A new slice has one reference, which the receiver owns. Thread-safe.
 public interface FileSlice {
-    /// The open file. Only positional reads and `transferTo`: its position belongs to nobody.
+    /// Returns the open file. Use only positional reads and `transferTo`, because the channel is
+    /// shared.
     FileChannel channel();
 
-    /// Where the slice begins in the file, in bytes.
+    /// Returns the file position at which the slice starts.
     long position();
 
-    /// Bytes in the slice.
+    /// Returns the length in bytes.
     int length();
 
-    /// Copies the slice's bytes from its beginning on, until `into` is full or the slice ends.
+    /// Copies bytes from the start of the slice until `into` is full or the slice ends.
     ///
-    /// @throws java.io.UncheckedIOException the disk refused, or the file is shorter than it was
+    /// @throws java.io.UncheckedIOException on a disk error, or if the file was truncated
     void readFully(ByteBuffer into);
 
     void retain();
 
-    /// Gives one reference back; the last one lets the descriptor go.
+    /// Releases one reference. Releasing the last reference to the file closes it.
     void release();
 }

@@ -3,13 +3,13 @@ package io.moldau.log.segment;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Entries of one size, in a file that grows as they come.
+/// An append-only file of fixed-size index entries.
 ///
-/// The latest ones wait in memory until there are enough to be worth a write; the file is read in
-/// windows of 4 KB, of which the last stays at hand for a reader that walks along. Nothing is held
-/// for an index that nobody uses.
+/// New entries are buffered in memory and written in groups. The file is read in 4 KB windows, and
+/// the last window is cached for sequential lookups. An unused index holds no memory.
 ///
-/// Losing what waits in memory is harmless: recovery writes the index of the last segment anew.
+/// Losing the buffered entries is harmless, because recovery rebuilds the index of the last
+/// segment.
 final class IndexFile {
     private static final int WINDOW_BYTES = 4096;
     private static final int PENDING_ENTRIES_FIRST = 8;
@@ -17,7 +17,7 @@ final class IndexFile {
     private static final int UNKNOWN = -1;
     private static final int GUESSES_MAX = 3;
 
-    /// What entries are ordered by.
+    /// Returns the sort key of an entry.
     interface Keys {
         long at(int index);
     }
@@ -49,13 +49,13 @@ final class IndexFile {
         return storedCount() + pendingCount();
     }
 
-    /// Whether the file is there and of a length that entries can have.
+    /// Returns true if the file exists or is new, and its size is a multiple of the entry size.
     boolean isWhole() {
         storedCount();
         return !ragged && (fresh || stored > 0 || file.exists());
     }
 
-    /// Begins empty, with no file.
+    /// Starts a new, empty index and deletes any existing file.
     void begin() {
         reset();
         file.remove();
@@ -63,7 +63,7 @@ final class IndexFile {
         fresh = true;
     }
 
-    /// Room for one more entry, at the returned buffer's position; the caller fills it.
+    /// Returns a buffer with space for one more entry at its position. The caller writes the entry.
     ByteBuffer append() {
         storedCount();
         if (pending == null) {
@@ -84,7 +84,7 @@ final class IndexFile {
         pending = larger.put(pending.flip());
     }
 
-    /// Where entry `index` begins in [#buffer(int)].
+    /// Loads entry `index` and returns its position in [#buffer(int)].
     int locate(int index) {
         if (index >= storedCount()) {
             return (index - stored) * entryBytes;
@@ -95,15 +95,15 @@ final class IndexFile {
         return (index - windowFirst) * entryBytes;
     }
 
-    /// The buffer that holds entry `index`, after [#locate] was asked for the same.
+    /// Returns the buffer that holds entry `index`. Call [#locate] with the same index first.
     ByteBuffer buffer(int index) {
         return index >= stored ? pending : window;
     }
 
-    /// The last entry whose key is not above `key`; -1 when there is none.
+    /// Returns the last entry whose key is at most `key`, or -1 if there is none.
     ///
-    /// Keys mostly rise evenly, so that a guess hits the right window or its neighbour, where
-    /// halving alone would read a handful of windows first.
+    /// Uses interpolation search first. Keys usually increase evenly, so an estimate hits the right
+    /// window or its neighbor, whereas a binary search would read several windows.
     int floor(long key, Keys keys) {
         int low = 0;
         int high = count() - 1;
@@ -170,25 +170,25 @@ final class IndexFile {
         windowFirst = index / perWindow * perWindow;
         int wanted = Math.min(perWindow, stored - windowFirst) * entryBytes;
         if (window == null || window.capacity() < wanted) {
-            window = ByteBuffer.allocate(wanted); // Of most logs, a few entries are all there is.
+            window = ByteBuffer.allocate(wanted); // Most indexes have only a few entries.
         }
         window.clear();
         int bytes = file.read(window, (long) windowFirst * entryBytes);
         windowCount = Math.min(bytes / entryBytes, stored - windowFirst);
-        if (index >= windowFirst + windowCount) { // The file shrank behind our back.
+        if (index >= windowFirst + windowCount) { // The file was truncated externally.
             windowCount = 0;
             throw new IllegalStateException(
-                    "%s has lost entry %s of %s".formatted(file.path(), index, stored));
+                    "%s is truncated: entry %s of %s is missing".formatted(file.path(), index, stored));
         }
     }
 
-    /// Whoever asked is done, and will not ask again soon.
+    /// Frees the cached window when no further lookups are expected soon.
     void letGoOfWindow() {
         window = null;
         windowCount = 0;
     }
 
-    /// Writes what waits.
+    /// Writes the buffered entries.
     void store() {
         storedCount();
         if (pendingCount() == 0) {
@@ -199,12 +199,13 @@ final class IndexFile {
         }
         int bytes = pending.position();
         file.write(pending.duplicate().flip(), (long) stored * entryBytes);
-        // Only now: what the disk did not take is tried again.
+        // Update the count only after the write, so that a failed write is retried.
         stored += bytes / entryBytes;
         pending.clear();
     }
 
-    /// [#store], and no memory is kept. The file is there afterwards, as Kafka has it.
+    /// Writes the buffered entries and frees all memory. Creates the file even if it is empty, as
+    /// Kafka does.
     void seal() {
         store();
         file.create();
@@ -212,7 +213,7 @@ final class IndexFile {
         letGoOfWindow();
     }
 
-    /// Keeps the first `entries` only.
+    /// Truncates the index to its first `entries` entries.
     void truncateTo(int entries) {
         forgetKeys();
         int wasStored = storedCount();
@@ -231,7 +232,7 @@ final class IndexFile {
         }
     }
 
-    /// Forgets what it believes of the file.
+    /// Discards all cached state and buffered entries.
     void reset() {
         forgetKeys();
         stored = UNKNOWN;

@@ -2,18 +2,17 @@ package io.moldau.log.segment;
 
 import java.nio.file.Path;
 
-/// Where a segment file no longer holds what was written to it.
+/// The location and cause of corruption in a segment file.
 ///
-/// @param position of the first byte of the batch that cannot be trusted
-/// @param fromOffset records from here on cannot be trusted; all below are good as far as was
-///   looked
-/// @param endOffset the first offset behind the damaged batch; -1 when that cannot be told, and
-///   nothing behind `fromOffset` in this file can be reached
-/// @param reason what is wrong there
+/// @param position the file position of the first batch that cannot be trusted
+/// @param fromOffset the first offset that cannot be trusted; no corruption was found below it
+/// @param endOffset the offset after the corrupt batch; -1 if it is unknown, in which case nothing
+///     after `fromOffset` in this file is reachable
+/// @param reason a description of the corruption
 public record LogDamage(Path file, long position, long fromOffset, long endOffset, String reason) {
     @Override
     public String toString() {
-        return "%s is damaged at position %s, offset %s: %s"
+        return "%s is corrupt at position %s, offset %s: %s"
                 .formatted(file, position, fromOffset, reason);
     }
 }

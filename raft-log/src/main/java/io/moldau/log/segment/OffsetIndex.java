@@ -2,10 +2,11 @@ package io.moldau.log.segment;
 
 import io.moldau.env.Invariant;
 
-/// Where in the segment some of its offsets are: for every few kilobytes of records one entry.
+/// A sparse index from offsets to file positions, with one entry per `index.interval.bytes` of
+/// records.
 ///
 /// ```
-/// last offset of a batch, less the segment's base i32 | the batch's position in the file i32
+/// last offset of a batch, relative to the base offset i32 | file position of the batch i32
 /// ```
 final class OffsetIndex {
     static final int ENTRY_BYTES = 8;
@@ -24,13 +25,13 @@ final class OffsetIndex {
 
     void add(long lastOffset, int position) {
         var into = entries.append();
-        int before = into.position() - ENTRY_BYTES; // None where it was written to the file.
+        int before = into.position() - ENTRY_BYTES; // Negative if it is not buffered.
         int relative = (int) (lastOffset - baseOffset);
         Invariant.check(
                 before < 0
                         || (into.getInt(before) < relative
                                 && into.getInt(before + Integer.BYTES) < position),
-                "index entry for offset %s at %s is not behind the last one",
+                "index entry for offset %s at position %s does not follow the previous entry",
                 lastOffset,
                 position);
         into.putInt(relative).putInt(position);
@@ -46,13 +47,14 @@ final class OffsetIndex {
         return entries.buffer(index).getInt(at + Integer.BYTES);
     }
 
-    /// A position at which a batch begins that is not behind the one with `offset`.
+    /// Returns the position of a batch at or before the one that contains `offset`.
     int positionBefore(long offset) {
         int index = floor(offset);
         return index < 0 ? 0 : position(index);
     }
 
-    /// An offset behind all batches that begin before `position`; -1 when no entry tells.
+    /// Returns an offset after all batches that start before `position`, or -1 if no entry provides
+    /// one.
     long offsetBehind(int position) {
         int low = 0;
         int high = entries.count();
@@ -67,7 +69,7 @@ final class OffsetIndex {
         return low < entries.count() ? offset(low) : -1;
     }
 
-    /// The last entry whose offset is not above `offset`; -1 when there is none.
+    /// Returns the last entry whose offset is at most `offset`, or -1 if there is none.
     int floor(long offset) {
         return entries.floor(offset, this::offset);
     }
@@ -77,7 +79,7 @@ final class OffsetIndex {
         entries.truncateTo(0);
     }
 
-    /// Forgets every batch that begins at or behind `position`.
+    /// Removes the entries for batches that start at or after `position`.
     void truncateToPosition(int position) {
         int keep = entries.count();
         while (keep > 0 && position(keep - 1) >= position) {
@@ -86,7 +88,8 @@ final class OffsetIndex {
         entries.truncateTo(keep);
     }
 
-    /// Whether offsets and positions rise and stay within a file of `sizeBytes`.
+    /// Returns true if offsets and positions increase strictly and all positions are below
+    /// `sizeBytes`.
     boolean isSane(long sizeBytes) {
         if (!entries.isWhole()) {
             return false;

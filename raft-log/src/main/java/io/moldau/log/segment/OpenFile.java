@@ -8,7 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A descriptor that closes when its last holder lets go. The pool is one of the holders.
+/// A reference-counted open file, which is closed when the last reference is released. The pool
+/// holds one reference.
 public final class OpenFile implements ByteSource {
     private final PooledFile owner;
     private final Path path;
@@ -25,7 +26,7 @@ public final class OpenFile implements ByteSource {
         return channel;
     }
 
-    /// False when the descriptor is closed already; then nothing may be done with it.
+    /// Adds a reference. Returns false if the file is already closed and must not be used.
     boolean tryRetain() {
         for (int seen = references.get(); seen > 0; seen = references.get()) {
             if (references.compareAndSet(seen, seen + 1)) {
@@ -82,7 +83,7 @@ public final class OpenFile implements ByteSource {
         return total;
     }
 
-    /// A stretch of this file with one reference of its own.
+    /// Returns a range of this file, which holds a new reference.
     FileSlice slice(long position, int length) {
         retain();
         return new Slice(this, position, length);
@@ -103,7 +104,7 @@ public final class OpenFile implements ByteSource {
             into.limit(limit);
             if (came < wanted) {
                 throw new UncheckedIOException(
-                        new EOFException("%s ends early".formatted(file.path)));
+                        new EOFException("unexpected end of file in %s".formatted(file.path)));
             }
         }
 

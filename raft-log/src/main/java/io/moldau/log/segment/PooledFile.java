@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
-/// A file of a segment that is open only while somebody needs it, or lately did.
+/// A segment file that is kept open only while it is in use or was used recently.
 ///
-/// Its name may change under it (a segment that is being deleted); open descriptors do not mind. It
-/// is put together when it is asked for: a large node has hundreds of thousands of names. Any
-/// thread may acquire; the owner alone renames and deletes.
+/// The file may be renamed, for example when its segment is deleted; open descriptors remain valid.
+/// The path is computed on demand, because a large node has hundreds of thousands of files. Any
+/// thread may acquire the file; only its owner renames and deletes it.
 public final class PooledFile implements ByteSource {
     private static final AtomicIntegerFieldUpdater<PooledFile> GENERATION =
             AtomicIntegerFieldUpdater.newUpdater(PooledFile.class, "generation");
@@ -31,12 +31,12 @@ public final class PooledFile implements ByteSource {
     private final String kind;
     private volatile String aside;
     private volatile boolean deleted;
-    private volatile int progress; // Of what was written last, to the platter.
+    private volatile int progress; // The sync state of the latest write.
     private volatile int generation;
     private volatile int descriptors;
 
-    /// @param kind of [SegmentNames], as in `.log`
-    /// @param aside what is appended to that name while it is not yet, or no longer, in use
+    /// @param kind the file extension from [SegmentNames], such as `.log`
+    /// @param aside the suffix after the extension while the file is not yet or no longer in use
     PooledFile(Disk disk, FilePool pool, Path folder, long baseOffset, String kind, String aside) {
         this.disk = disk;
         this.pool = pool;
@@ -46,7 +46,7 @@ public final class PooledFile implements ByteSource {
         this.aside = aside;
     }
 
-    /// Another file of the same segment, named as this one is now.
+    /// Returns another file of the same segment, with this file's current suffix.
     PooledFile sibling(String otherKind) {
         return new PooledFile(disk, pool, folder, baseOffset, otherKind, aside);
     }
@@ -63,7 +63,7 @@ public final class PooledFile implements ByteSource {
         return disk;
     }
 
-    /// Changes whenever what is open by this name may be another file from now on.
+    /// Returns a counter that changes whenever the path may start to refer to a different file.
     int generation() {
         return generation;
     }
@@ -72,7 +72,7 @@ public final class PooledFile implements ByteSource {
         GENERATION.incrementAndGet(this);
     }
 
-    /// Opens it, for the pool. Somebody else may just be giving it another name.
+    /// Opens the file for the pool. Synchronized against a concurrent rename.
     synchronized OpenFile open() {
         var fresh = new OpenFile(this, path(), disk.open(path()));
         DESCRIPTORS.incrementAndGet(this);
@@ -83,24 +83,25 @@ public final class PooledFile implements ByteSource {
         DESCRIPTORS.decrementAndGet(this);
     }
 
-    /// Whether somebody has it open: whoever closes a file that was removed waits for the disk.
+    /// Returns true if any descriptor is open. The thread that closes the last descriptor of a
+    /// deleted file blocks on the disk.
     public boolean isOpen() {
         return descriptors > 0;
     }
 
-    /// True once the file is on its way out; it must not be opened again.
+    /// Returns true once the file is scheduled for deletion. It must not be opened again.
     public boolean isDeleted() {
         return deleted;
     }
 
-    /// The open file, with one reference that the caller releases.
+    /// Returns the open file with one reference, which the caller must release.
     ///
-    /// @throws UncheckedIOException the file is missing, or the disk refused
+    /// @throws UncheckedIOException if the file is missing, or on a disk error
     public OpenFile acquire() {
         return pool.acquire(this);
     }
 
-    /// Makes the file if it is missing.
+    /// Creates the file if it is missing.
     public void create() {
         if (exists()) {
             return;
@@ -121,7 +122,7 @@ public final class PooledFile implements ByteSource {
         return disk.size(path());
     }
 
-    /// Writes all of the buffer. A heap buffer is fine.
+    /// Writes all remaining bytes of a heap or direct buffer.
     public void write(ByteBuffer source, long position) {
         var file = acquire();
         try {
@@ -132,7 +133,8 @@ public final class PooledFile implements ByteSource {
         }
     }
 
-    /// Fills `target` from `position` on as far as the file goes. Returns how many bytes came.
+    /// Reads from `position` until `target` is full or the file ends. Returns the number of bytes
+    /// read.
     @Override
     public int read(ByteBuffer target, long position) {
         var file = acquire();
@@ -148,18 +150,18 @@ public final class PooledFile implements ByteSource {
         try {
             file.channel().truncate(sizeBytes);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot cut " + path(), e);
+            throw new UncheckedIOException("cannot truncate " + path(), e);
         } finally {
             markUnsynced();
             file.release();
         }
     }
 
-    /// Waits until the file's content is on the platter.
+    /// Syncs the file's content to disk.
     public void force() {
         var file = acquire();
         try {
-            progress = ON_ITS_WAY; // What is written from now on may miss this one.
+            progress = ON_ITS_WAY; // This sync may not cover writes made from now on.
             file.channel().force(false);
             PROGRESS.compareAndSet(this, ON_ITS_WAY, ON_THE_PLATTER);
         } catch (IOException e) {
@@ -169,23 +171,24 @@ public final class PooledFile implements ByteSource {
         }
     }
 
-    /// Gives the file another name. Whoever has it open reads on.
+    /// Changes the file's suffix. Open descriptors remain valid.
     synchronized void rename(String newAside) {
         disk.rename(path(), path(newAside));
         aside = newAside;
     }
 
-    /// Somebody else may have written here.
+    /// Marks the file as needing a sync, for example because an earlier process may have written to
+    /// it.
     void markUnsynced() {
         progress = WRITTEN;
     }
 
-    /// Whether something was written here of which no [#force] has said that it is on the platter.
+    /// Returns true if the file has writes that no completed [#force] has covered.
     public boolean isUnsynced() {
         return progress != ON_THE_PLATTER;
     }
 
-    /// Renames the file if it is there. Used when the whole is given up.
+    /// Marks the file as deleted and, if it exists, adds the `.deleted` suffix.
     void renameForDeletion() {
         deleted = true;
         pool.forget(this);
@@ -198,24 +201,25 @@ public final class PooledFile implements ByteSource {
         }
     }
 
-    /// Closes the descriptor, unless somebody is using it.
+    /// Evicts the file from the pool, which closes it unless it is in use.
     void letGo() {
         pool.forget(this);
     }
 
-    /// Its folder goes as a whole: nothing is renamed here.
+    /// Marks the file as deleted without renaming it, because its whole directory is being deleted.
     public void abandon() {
         deleted = true;
         pool.forget(this);
     }
 
-    /// Removes the file here and now; one that is made later under the same name is another file.
+    /// Deletes the file immediately. A later file with the same name is treated as a different
+    /// file.
     public void remove() {
         onReplaced();
         disk.delete(path());
     }
 
-    /// Another file has the name now, one that is durable, or none has it.
+    /// Called when the path now refers to a different, durable file, or to none.
     void onReplaced() {
         pool.forget(this);
         progress = ON_THE_PLATTER;

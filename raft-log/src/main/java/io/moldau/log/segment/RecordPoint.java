@@ -1,4 +1,4 @@
 package io.moldau.log.segment;
 
-/// One record's place in time and in the log.
+/// The timestamp, offset and leader epoch of a record.
 public record RecordPoint(long timestampMs, long offset, int leaderEpoch) {}

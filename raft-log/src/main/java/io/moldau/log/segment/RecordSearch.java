@@ -5,18 +5,18 @@ import io.moldau.log.batch.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// Looks for a record by its time within one batch.
+/// Finds a record by timestamp within one batch.
 final class RecordSearch {
-    /// Sees one record after the other. Returns whether it wants the next one.
+    /// Receives each record in turn. Returns true to continue.
     private interface Visitor {
         boolean visit(long timestampMs, long offset);
     }
 
     private RecordSearch() {}
 
-    /// The first record at or behind `fromOffset` that is not older than `timestampMs`.
+    /// Returns the first record at or after `fromOffset` whose timestamp is at least `timestampMs`.
     ///
-    /// @param batch a scanner that stands on the batch
+    /// @param batch a scanner that is positioned on the batch
     static Optional<RecordPoint> firstNotBefore(
             PooledFile file, BatchScanner batch, long timestampMs, long fromOffset) {
         if (batch.lastOffset() < fromOffset) {
@@ -38,9 +38,9 @@ final class RecordSearch {
         return found.point();
     }
 
-    /// The first of the records at or behind `fromOffset` that carry the largest time stamp there.
+    /// Returns the first record with the largest timestamp among those at or after `fromOffset`.
     ///
-    /// @param batch a scanner that stands on the batch, which holds the offset
+    /// @param batch a scanner that is positioned on the batch that contains the offset
     static Optional<RecordPoint> latest(PooledFile file, BatchScanner batch, long fromOffset) {
         if (hasOneTime(batch)) {
             return Optional.of(firstFrom(batch, fromOffset));
@@ -78,7 +78,8 @@ final class RecordSearch {
         }
     }
 
-    /// One stamp for all records, and compaction took none of them.
+    /// Returns true if all records share the log append time and compaction has removed none of
+    /// them.
     private static boolean hasOneTime(BatchScanner batch) {
         var header = batch.header();
         int at = batch.headerAt();
@@ -105,7 +106,7 @@ final class RecordSearch {
                             batch.position(),
                             batch.baseOffset(),
                             batch.lastOffset() + 1,
-                            "wrong CRC"));
+                            "CRC mismatch"));
         }
         return bytes;
     }

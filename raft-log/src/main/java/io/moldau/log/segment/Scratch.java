@@ -2,7 +2,7 @@ package io.moldau.log.segment;
 
 import java.nio.ByteBuffer;
 
-/// Memory to read through, one piece per thread and purpose.
+/// Thread-local read buffers, one per purpose.
 final class Scratch {
     private static final int LOOKUP_BYTES = 8 * 1024;
     private static final int SCAN_BYTES = 128 * 1024;
@@ -14,12 +14,13 @@ final class Scratch {
 
     private Scratch() {}
 
-    /// For one offset: a little more than lies between two entries of an index.
+    /// Returns the buffer for offset lookups, which is somewhat larger than the default index
+    /// interval.
     static ByteBuffer forLookup() {
         return LOOKUP.get();
     }
 
-    /// For reading every byte of a file.
+    /// Returns the buffer for reading a whole file.
     static ByteBuffer forScan() {
         return SCAN.get();
     }

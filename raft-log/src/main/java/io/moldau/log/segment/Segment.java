@@ -7,10 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.LongToIntFunction;
 
-/// One stretch of a log in a file of its own, named after its first offset, with its two indexes.
+/// A log segment: a file of record batches, named after its base offset, with its offset and time
+/// indexes.
 ///
-/// An idle segment is this object and nothing else: no descriptor, no index in memory. Belongs to
-/// the thread that owns the partition.
+/// An idle segment holds no file descriptor and no index data in memory. Must be used on the
+/// partition's shard thread.
 public final class Segment {
     private static final long UNKNOWN = Long.MIN_VALUE;
 
@@ -38,14 +39,14 @@ public final class Segment {
         this.files = new SegmentFiles(log, offsets.file().file(), times.file().file());
     }
 
-    /// A segment whose file is there. Only its size is looked at.
+    /// Opens an existing segment. Reads only the size of its file.
     public static Segment open(Disk disk, FilePool pool, Path folder, long baseOffset, long nowMs) {
         return openAside(disk, pool, folder, baseOffset, "", nowMs);
     }
 
-    /// The same under other names.
+    /// Like [#open], for files with a suffix.
     ///
-    /// @param aside of [SegmentNames], behind the names of its files
+    /// @param aside a suffix from [SegmentNames]
     public static Segment openAside(
             Disk disk, FilePool pool, Path folder, long baseOffset, String aside, long nowMs) {
         var segment = new Segment(disk, pool, folder, baseOffset, aside, nowMs);
@@ -53,15 +54,17 @@ public final class Segment {
         return segment;
     }
 
-    /// A new segment. What an interrupted deletion may have left under its names goes.
+    /// Creates a new segment. Deletes any files of the same names that an interrupted deletion
+    /// left.
     public static Segment create(
             Disk disk, FilePool pool, Path folder, long baseOffset, long nowMs) {
         return createAside(disk, pool, folder, baseOffset, "", nowMs);
     }
 
-    /// The same under other names: one that is to take the place of others.
+    /// Like [#create], for a segment that will replace others and whose files have a suffix until
+    /// then.
     ///
-    /// @param aside of [SegmentNames], behind the names of its files
+    /// @param aside a suffix from [SegmentNames]
     public static Segment createAside(
             Disk disk, FilePool pool, Path folder, long baseOffset, String aside, long nowMs) {
         var segment = new Segment(disk, pool, folder, baseOffset, aside, nowMs);
@@ -83,17 +86,17 @@ public final class Segment {
         return sizeBytes;
     }
 
-    /// The records.
+    /// Returns the `.log` file.
     public PooledFile file() {
         return log;
     }
 
-    /// All that it has on disk.
+    /// Returns all files of the segment.
     public SegmentFiles files() {
         return files;
     }
 
-    /// Keeps what the transaction index says of markers below `trusted`, which was flushed.
+    /// Truncates the transaction index to the markers below `trusted`, which were flushed.
     public void recoverTransactions(long trusted) {
         files.transactions().truncateTo(trusted, this::isAborted);
     }
@@ -107,14 +110,14 @@ public final class Segment {
                         == transaction.producerId();
     }
 
-    /// Appends one batch whose offsets are stamped.
+    /// Appends one batch whose offsets are already assigned.
     ///
-    /// @throws UncheckedIOException the disk refused; nothing of the batch is in the segment
+    /// @throws UncheckedIOException on a disk error; the segment then contains no part of the batch
     public void append(
             ByteBuffer batch, long lastOffset, long batchMaxTimestamp, int indexIntervalBytes) {
         loadTimes();
         mendTail();
-        if (bytesSinceEntry > indexIntervalBytes) { // Behind the write nothing may fail.
+        if (bytesSinceEntry > indexIntervalBytes) { // Nothing may fail after the write.
             offsets.file().append();
             times.makeRoom();
         }
@@ -133,12 +136,12 @@ public final class Segment {
         noteBatch(position, count, lastOffset, batchMaxTimestamp, indexIntervalBytes);
     }
 
-    /// Appends batches whose offsets stand, all in one write.
+    /// Appends batches whose offsets are already assigned, in a single write.
     public void appendAll(ByteBuffer batches, int indexIntervalBytes) {
         int begin = batches.position();
         int position = sizeBytes;
         if (batches.remaining() > Integer.MAX_VALUE - position) {
-            throw new IllegalStateException("%s grows beyond 2 GB".formatted(log.path()));
+            throw new IllegalStateException("%s would exceed 2 GB".formatted(log.path()));
         }
         log.write(batches, position);
         sizeBytes = position + batches.position() - begin;
@@ -158,7 +161,8 @@ public final class Segment {
         }
     }
 
-    /// Keeps track of time, and of the offset that starts a new stretch of the index.
+    /// Updates the max timestamp for a batch, and adds index entries if the index interval is
+    /// exceeded.
     void noteBatch(int position, int count, long lastOffset, long batchMaxTimestamp, int interval) {
         if (batchMaxTimestamp > maxTimestamp) {
             maxTimestamp = batchMaxTimestamp;
@@ -172,7 +176,7 @@ public final class Segment {
         bytesSinceEntry += count;
     }
 
-    /// Cuts what a failed write may have left behind the last batch.
+    /// Truncates any bytes that a failed write left after the last batch.
     private void mendTail() {
         if (tornTail) {
             log.truncate(sizeBytes);
@@ -180,7 +184,8 @@ public final class Segment {
         }
     }
 
-    /// Whether one more batch does not fit, by size, by offset, or because an index is full.
+    /// Returns true if the batch would exceed the segment size, the relative offset range or an
+    /// index size.
     public boolean isFullFor(int batchBytes, long lastOffset, int bytesMax, int indexBytesMax) {
         return sizeBytes > 0
                 && ((long) sizeBytes + batchBytes > bytesMax
@@ -189,19 +194,20 @@ public final class Segment {
                         || (times.file().count() + 1L) * TimeIndex.ENTRY_BYTES > indexBytesMax);
     }
 
-    /// How long the segment has been growing, by the records' time where they have one.
+    /// Returns the age of the segment, based on record timestamps if available and otherwise on its
+    /// creation time.
     public long ageMs(long batchTimestampMs, long nowMs) {
         long first = firstTimestamp();
         return first >= 0 && batchTimestampMs >= 0 ? batchTimestampMs - first : nowMs - createdMs;
     }
 
-    /// Time stamp of its first batch, or when it was begun where that has none.
+    /// Returns the timestamp of the first batch, or the creation time if there is none.
     public long startedMs() {
         long first = sizeBytes == 0 ? BatchLayout.NO_TIMESTAMP : firstTimestamp();
         return first >= 0 ? first : createdMs;
     }
 
-    /// The time stamp of the first batch; -1 if it has none.
+    /// Returns the timestamp of the first batch, or -1 if there is none.
     public long firstTimestampMs() {
         return firstTimestamp();
     }
@@ -214,19 +220,20 @@ public final class Segment {
         return firstTimestamp;
     }
 
-    /// The largest time stamp of the segment's records; -1 if they have none.
+    /// Returns the largest record timestamp, or -1 if the records have none.
     public long maxTimestamp() {
         loadTimes();
         return maxTimestamp;
     }
 
-    /// The last offset of the batch that has it.
+    /// Returns the last offset of the batch with the largest timestamp.
     long maxTimestampOffset() {
         loadTimes();
         return maxTimestampOffset;
     }
 
-    /// What retention compares with the clock.
+    /// Returns the timestamp that retention uses: the largest record timestamp, or else the file's
+    /// modification time.
     public long largestTimestampMs() {
         long largest = maxTimestamp();
         return largest >= 0 || !log.exists() ? largest : log.disk().lastModifiedMs(log.path());
@@ -249,8 +256,8 @@ public final class Segment {
         times.file().letGoOfWindow();
     }
 
-    /// The youngest record may stand behind the last entries, and the time index may have lost its
-    /// end without looking so.
+    /// Scans the batches from the last offset index entry on. The largest timestamp may be among
+    /// them, and the time index may have lost its last entries and still look valid.
     private void followTimesToTheEnd() {
         int last = offsets.file().isWhole() ? offsets.file().count() - 1 : 0;
         int start = last < 0 ? 0 : last < offsets.file().count() ? offsets.position(last) : -1;
@@ -259,7 +266,7 @@ public final class Segment {
             return;
         }
         var scanner = batchesFrom(start);
-        boolean entered = last >= 0; // The entry's batch had its part in the time index.
+        boolean entered = last >= 0; // The time index must already cover the indexed batch.
         while (scanner.next()) {
             if (scanner.maxTimestamp() > maxTimestamp) {
                 if (entered) {
@@ -278,7 +285,7 @@ public final class Segment {
         return search.positionOf(offset);
     }
 
-    /// From offsets and times to places in here.
+    /// Returns the offset and timestamp lookups for this segment.
     public SegmentSearch search() {
         return search;
     }
@@ -292,9 +299,9 @@ public final class Segment {
         }
     }
 
-    /// Shows every batch from the one on that holds `fromOffset`. Headers only.
+    /// Visits the header of every batch, starting with the one that contains `fromOffset`.
     ///
-    /// @throws DamagedLogException some of them cannot be shown
+    /// @throws DamagedLogException if a batch header is invalid
     public void visit(long fromOffset, BatchVisitor visitor) {
         int start = positionOf(fromOffset);
         var scanner = scan(start, sizeBytes, Scratch.forLookup());
@@ -304,12 +311,14 @@ public final class Segment {
             visitor.visit(scanner);
         }
         if (scanner.flaw() != null) {
-            // The size of the last good one led here, and may be what is wrong.
+            // The size field of the last valid batch led here, so that batch may be the corrupt
+            // one.
             throw damaged(scanner, latest);
         }
     }
 
-    /// What to throw when `scanner` met a flaw where records from `fromOffset` on were expected.
+    /// Returns the exception for an invalid batch that `scanner` found where records from
+    /// `fromOffset` on were expected.
     public DamagedLogException damaged(BatchScanner scanner, long fromOffset) {
         return new DamagedLogException(
                 new LogDamage(
@@ -320,25 +329,26 @@ public final class Segment {
                         scanner.flaw()));
     }
 
-    /// To read the whole segment through, which must be closed and end at `endOffset`.
+    /// Starts a verification of the whole segment, which must be closed and end at `endOffset`.
     ///
-    /// @param epochs from offset to leader epoch, -1 where it is not known
-    /// @param visitor is shown every good batch
+    /// @param epochs maps an offset to its leader epoch, or to -1 if that is unknown
+    /// @param visitor receives every valid batch
     public SegmentCheck check(long endOffset, LongToIntFunction epochs, BatchVisitor visitor) {
         return new SegmentCheck(
                 log.path(), log.acquire(), sizeBytes, baseOffset, endOffset, epochs, visitor);
     }
 
-    /// The same for what lies below `endOffset`, where a batch begins, of one that is not closed.
+    /// Like [#check], for the part of the active segment below `endOffset`, which must be the start
+    /// of a batch.
     public SegmentCheck checkUpTo(long endOffset, LongToIntFunction epochs) {
         int bytes = positionOf(endOffset);
         return new SegmentCheck(
                 log.path(), log.acquire(), bytes, baseOffset, endOffset, epochs, _ -> {});
     }
 
-    /// The same from shortly before `offset` on: from where the index says that a batch begins.
+    /// Like [#check], but starts at the last indexed batch at or before `offset`.
     ///
-    /// @param endOffset where the segment ends
+    /// @param endOffset the end offset of the segment
     public SegmentCheck checkNear(long offset, long endOffset, LongToIntFunction epochs) {
         mendOffsets();
         int position = offsets.positionBefore(offset);
@@ -349,8 +359,8 @@ public final class Segment {
                 log.path(), log.acquire(), sizeBytes, first, endOffset, epochs, position);
     }
 
-    /// Walks the batches from `position` on, where one begins, by their headers. To be used before
-    /// the next call.
+    /// Returns a header scanner that starts at `position`, which must be the start of a batch. It
+    /// shares a thread-local buffer, so it is valid only until the next call.
     public BatchScanner batchesFrom(int position) {
         return scan(position, sizeBytes, Scratch.forLookup());
     }
@@ -359,7 +369,7 @@ public final class Segment {
         return new BatchScanner(log, scratch, start, end, false);
     }
 
-    /// No more batches will come: the indexes get their last entries.
+    /// Completes and writes the indexes when no more batches will be appended.
     public void seal() {
         mendTail();
         if (maxTimestamp != UNKNOWN) {
@@ -369,7 +379,7 @@ public final class Segment {
         times.file().seal();
     }
 
-    /// Cuts everything from `position` on, where the batch begins that holds `offset`.
+    /// Truncates the segment at `position`, the start of the batch that contains `offset`.
     public void truncateTo(long offset, int position, int indexIntervalBytes) {
         if (position < sizeBytes) {
             log.truncate(position);
@@ -380,11 +390,12 @@ public final class Segment {
         }
     }
 
-    /// Reads all that recovery must not trust and cuts the file where it is no longer good.
+    /// Validates the unflushed part of the segment and truncates the file at the first invalid
+    /// batch.
     ///
     /// @param trustedBelow offsets below this were flushed
-    /// @param gapless whether each batch goes on where the one before it ends
-    /// @param judge sees every batch that was read
+    /// @param gapless true if each batch must start at the end offset of the previous one
+    /// @param judge an additional check for every batch that is read
     public SegmentScrub.Result recover(
             long trustedBelow, int indexIntervalBytes, boolean gapless, BatchJudge judge) {
         tornTail = false;
@@ -393,7 +404,7 @@ public final class Segment {
         return (gapless ? scrub.refusingGaps() : scrub).run(trustedBelow);
     }
 
-    /// Writes once more what is there, so that the next force has something to do.
+    /// Rewrites the file's content in place, so that the next sync writes all of it again.
     public void rewrite() {
         var buffer = Scratch.forScan();
         for (int position = 0; position < sizeBytes; position += buffer.limit()) {
@@ -403,14 +414,15 @@ public final class Segment {
         }
     }
 
-    /// Writes the indexes anew if that of offsets is no longer what it was.
+    /// Rebuilds the indexes if the offset index is missing or has a partial entry.
     void mendOffsets() {
         if (sizeBytes > 2 * BatchLayout.HEADER_BYTES && !offsets.file().isWhole()) {
             rebuildIndexes();
         }
     }
 
-    /// An index of what lies before damage would lead everybody there who looks for what is behind.
+    /// Deletes the indexes. If they covered only the batches before a corrupt one, every lookup of
+    /// a later offset would lead to the corrupt batch.
     void forgetIndexes() {
         offsets.clear();
         times.clear();
@@ -428,7 +440,7 @@ public final class Segment {
                             .run(0);
         } finally {
             search.forget();
-            sizeBytes = bytes; // Also where the disk refused: the records are all there.
+            sizeBytes = bytes; // Restore the size even after a disk error: no records were removed.
         }
         if (found.flaw() != null) {
             throw new DamagedLogException(
@@ -445,7 +457,7 @@ public final class Segment {
         return times;
     }
 
-    /// Takes over what a scan has found out.
+    /// Resets the segment's state to the starting point of a recovery scan.
     void restart(int newSizeBytes, long newMaxTimestamp, long newMaxTimestampOffset) {
         search.forget();
         sizeBytes = newSizeBytes;

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a closed segment through, piece by piece, and compares all that can be compared: sizes,
-/// checksums, the order of offsets, and leader epochs, which the checksum does not cover.
+/// Verifies a closed segment incrementally: batch sizes, CRCs, offset order, and leader epochs,
+/// which the CRC does not cover.
 ///
-/// Nothing of the segment itself is touched, so its owner goes on meanwhile. One thread at a time,
-/// any thread.
+/// It reads only the open file and does not access the [Segment], so the owner may continue to use
+/// the segment. May be used by any thread, but by one at a time.
 public final class SegmentCheck implements AutoCloseable {
     private final Path path;
     private final OpenFile file;
@@ -25,7 +25,7 @@ public final class SegmentCheck implements AutoCloseable {
     private long previousOffset;
     private LogDamage damage;
 
-    /// @param file with one reference, which is this one's from now on
+    /// @param file an open file with one reference, which this object takes over
     SegmentCheck(
             Path path,
             OpenFile file,
@@ -44,7 +44,7 @@ public final class SegmentCheck implements AutoCloseable {
         this.visitor = visitor;
     }
 
-    /// The same from `position` on, where a batch begins that holds `baseOffset`.
+    /// Starts at `position`, the start of the batch that contains `baseOffset`.
     SegmentCheck(
             Path path,
             OpenFile file,
@@ -58,28 +58,28 @@ public final class SegmentCheck implements AutoCloseable {
         this.previousPosition = position;
     }
 
-    /// Takes an offset that is skipped for damage: where a first offset had rotted, a truncation
-    /// may have cut more than it should.
+    /// Treats an offset gap as corruption: if a base offset was corrupt, a truncation may have
+    /// removed too much.
     public SegmentCheck refusingGaps() {
         refusesGaps = true;
         return this;
     }
 
-    /// Reads about `maxBytes` more, at least one batch. Returns whether anything is left to read;
-    /// nothing is behind the first damage.
+    /// Verifies about `maxBytes` more, and at least one batch. Returns true if more remains to be
+    /// read; reading stops at the first corruption.
     public boolean read(int maxBytes) {
         long until = position + maxBytes;
         var scanner = new BatchScanner(file, Scratch.forScan(), position, sizeBytes, true);
         try {
             while (position < until && scanner.next()) {
-                if (scanner.baseOffset() < nextOffset) { // Which of the two is wrong?
+                if (scanner.baseOffset() < nextOffset) { // Either batch may be the corrupt one.
                     damage =
                             new LogDamage(
                                     path,
                                     previousPosition,
                                     previousOffset,
                                     -1,
-                                    "offset %s after %s"
+                                    "offset %s follows offset %s"
                                             .formatted(scanner.baseOffset(), nextOffset - 1));
                     return false;
                 }
@@ -97,7 +97,7 @@ public final class SegmentCheck implements AutoCloseable {
             if (scanner.flaw() != null) {
                 damage = damageAt(scanner.flawedEndOffset(), scanner.flaw());
             }
-        } catch (UncheckedIOException e) { // A sector that cannot be read is as good as lost.
+        } catch (UncheckedIOException e) { // An unreadable sector counts as corruption.
             damage = damageAt(-1, e.toString());
         }
         return damage == null && position < sizeBytes;
@@ -109,12 +109,12 @@ public final class SegmentCheck implements AutoCloseable {
                     .formatted(batch.lastOffset(), endOffset);
         }
         if (refusesGaps && batch.baseOffset() > nextOffset) {
-            return "offset %s after %s".formatted(batch.baseOffset(), nextOffset - 1);
+            return "offset %s follows offset %s".formatted(batch.baseOffset(), nextOffset - 1);
         }
         int written = BatchLayout.leaderEpoch(batch.header(), batch.headerAt());
         int known = epochs.applyAsInt(batch.baseOffset());
         return written != -1 && known >= 0 && written != known
-                ? "leader epoch %s where it was %s".formatted(written, known)
+                ? "batch has leader epoch %s, expected %s".formatted(written, known)
                 : null;
     }
 
@@ -122,17 +122,17 @@ public final class SegmentCheck implements AutoCloseable {
         return new LogDamage(path, position, nextOffset, damagedEnd, flaw);
     }
 
-    /// What was found so far; null while all is well.
+    /// Returns the corruption that was found, or null if there is none so far.
     public @Nullable LogDamage damage() {
         return damage;
     }
 
-    /// Whether all of the segment was read, and nothing is wrong.
+    /// Returns true if the whole segment was read and is valid.
     public boolean isWhole() {
         return damage == null && position >= sizeBytes;
     }
 
-    /// Behind the last batch that was read.
+    /// Returns the offset after the last valid batch that was read.
     public long nextOffset() {
         return nextOffset;
     }

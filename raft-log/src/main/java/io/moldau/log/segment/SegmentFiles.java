@@ -2,10 +2,10 @@ package io.moldau.log.segment;
 
 import java.util.List;
 
-/// The files of one segment as a whole: their names, their way to the platter, their end.
+/// Syncs, renames and deletes the files of one segment together.
 ///
-/// The records' file is the one that counts: where it is, the segment is. Belongs to the thread
-/// that owns the partition.
+/// A segment exists if and only if its `.log` file does. Must be used on the partition's shard
+/// thread.
 public final class SegmentFiles {
     private final PooledFile log;
     private final PooledFile offsets;
@@ -18,12 +18,13 @@ public final class SegmentFiles {
         this.times = times;
     }
 
-    /// Those that recovery reads anew while the segment is the last, and trusts once it is not.
+    /// Returns the offset and time index files. Recovery rebuilds them for the last segment and
+    /// trusts them for earlier ones.
     public List<PooledFile> indexes() {
         return List.of(offsets, times);
     }
 
-    /// Transactions that were aborted by a marker in this segment.
+    /// Returns the index of the transactions whose abort marker is in this segment.
     public TransactionIndex transactions() {
         if (transactions == null) {
             transactions = new TransactionIndex(transactionFile());
@@ -35,34 +36,35 @@ public final class SegmentFiles {
         return log.sibling(SegmentNames.TRANSACTION_INDEX);
     }
 
-    /// Whether there is a transaction index, be it damaged.
+    /// Returns true if the transaction index file is not empty, even if it is corrupt.
     public boolean mayHaveAborted() {
         return transactions().file().sizeOnDisk() > 0;
     }
 
-    /// Those that hold what no flush has made durable yet.
+    /// Returns the files that a flush must sync.
     public List<PooledFile> toFlush() {
         boolean aborted = transactions != null && transactions.file().isUnsynced();
         return aborted ? List.of(log, transactions.file()) : List.of(log);
     }
 
-    /// Waits until records and indexes are on the platter: their names are not.
+    /// Syncs the log file and the offset and time indexes, but not their directory entries.
     public void force() {
         log.force();
         offsets.force();
         times.force();
     }
 
-    /// Gives the files other names, the records' last: with it the others are there.
+    /// Renames the files. The `.log` file is renamed last, so its new name implies that the indexes
+    /// have theirs.
     ///
-    /// @param aside of [SegmentNames], to be appended to their names; empty for those in use
+    /// @param aside a suffix from [SegmentNames]; empty for a segment in use
     public void rename(String aside) {
         offsets.rename(aside);
         times.rename(aside);
         log.rename(aside);
     }
 
-    /// Removes the files here and now.
+    /// Deletes the files immediately.
     public void remove() {
         log.remove();
         offsets.remove();
@@ -70,14 +72,15 @@ public final class SegmentFiles {
         transactions().file().remove();
     }
 
-    /// Puts the files aside, but for the index of transactions. Returns what is to be removed
-    /// later; slices in use stay readable.
+    /// Renames all files except the transaction index for deletion, and returns them. Slices in use
+    /// stay readable.
     public List<PooledFile> renameForDeletion() {
-        transactions(); // Their file is called as the records' is.
+        transactions(); // Resolve its path now, before the log file's suffix changes.
         return List.of(aside(log), aside(offsets), aside(times));
     }
 
-    /// Puts the index of transactions aside. The records must not come back without it.
+    /// Renames the transaction index for deletion. A crash must not restore the log file without
+    /// this index.
     public PooledFile renameTransactionsForDeletion() {
         return aside(transactions().file());
     }
@@ -87,8 +90,8 @@ public final class SegmentFiles {
         return file;
     }
 
-    /// The folder goes as a whole, and the files with it. Returns the records' file, which somebody
-    /// may be reading still.
+    /// Marks the files as deleted along with their directory. Returns the log file, which may still
+    /// have readers.
     public PooledFile abandon() {
         log.abandon();
         offsets.abandon();

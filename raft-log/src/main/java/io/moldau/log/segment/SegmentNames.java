@@ -1,6 +1,6 @@
 package io.moldau.log.segment;
 
-/// Kafka's names for the files of a segment: its base offset in twenty digits, and what it is.
+/// Kafka's file names for a segment: the base offset in twenty digits, followed by an extension.
 public final class SegmentNames {
     public static final String LOG = ".log";
     public static final String OFFSET_INDEX = ".index";
@@ -8,14 +8,14 @@ public final class SegmentNames {
     public static final String TRANSACTION_INDEX = ".txnindex";
     public static final String SNAPSHOT = ".snapshot";
 
-    /// Appended to the name of a file that goes as soon as its delay is over.
+    /// The suffix of a file that is deleted after `file.delete.delay.ms`.
     public static final String DELETED = ".deleted";
 
-    /// Appended while the cleaner still writes it: worth nothing after a crash.
+    /// The suffix of a file that the cleaner is still writing. Recovery deletes it.
     public static final String CLEANED = ".cleaned";
 
-    /// Appended to what is complete and is taking the place of what it was made from: after a crash
-    /// recovery puts it there.
+    /// The suffix of a complete cleaned file that is replacing the original segments. Recovery
+    /// completes the swap.
     public static final String SWAP = ".swap";
 
     private static final int DIGITS = 20;
@@ -27,7 +27,7 @@ public final class SegmentNames {
         return "0".repeat(DIGITS - number.length()) + number + suffix;
     }
 
-    /// The base offset in `name`, or -1 when it is no file of that kind.
+    /// Returns the base offset in `name`, or -1 if it is not a segment file name with that suffix.
     public static long parse(String name, String suffix) {
         if (name.length() != DIGITS + suffix.length() || !name.endsWith(suffix)) {
             return -1;

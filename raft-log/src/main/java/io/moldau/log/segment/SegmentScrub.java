@@ -3,7 +3,8 @@ package io.moldau.log.segment;
 import io.moldau.log.batch.BatchLayout;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a segment from where it can be trusted to its end, and writes its indexes anew on the way.
+/// Reads a segment from its last trusted index entry to its end and rebuilds the indexes. If it
+/// verifies CRCs, it also truncates the file at the first invalid batch.
 public final class SegmentScrub {
     static final int INTERVAL_BYTES = 4096;
 
@@ -20,21 +21,22 @@ public final class SegmentScrub {
         this.judge = judge;
     }
 
-    /// Takes an offset that is skipped between two batches for damage: the checksum does not cover
-    /// a batch's first offset.
+    /// Treats an offset gap between two batches as corruption, because the CRC does not cover the
+    /// base offset.
     SegmentScrub refusingGaps() {
         refusesGaps = true;
         return this;
     }
 
-    /// What was found.
+    /// The result of the scan.
     ///
-    /// @param nextOffset behind the last good batch; the segment's base if there is none
-    /// @param goodBytes where the good part ends, which is all that recovery leaves
-    /// @param cutBytes how much was cut off
-    /// @param flaw why it was cut; null when nothing was
-    /// @param soundBelow the same as `nextOffset`, or before the last good batch: where the offsets
-    ///   fall behind it, that one may be what is wrong
+    /// @param nextOffset the offset after the last valid batch, or the base offset if there is none
+    /// @param goodBytes the size of the valid prefix, which is all that recovery keeps
+    /// @param cutBytes the number of bytes truncated
+    /// @param flaw the reason why the scan stopped early; null if it did not
+    /// @param soundBelow equal to `nextOffset`, unless the offsets decrease after the last valid
+    ///     batch. That batch may then be the corrupt one, and this is the offset at which it should
+    ///     start.
     public record Result(
             long nextOffset,
             int goodBytes,
@@ -59,14 +61,14 @@ public final class SegmentScrub {
                         end,
                         checksCrc);
         String disorder = null;
-        long lastFrom = nextOffset; // Where the last good batch should begin.
-        // The first one lies where the segment is named for, or where the index says.
+        long lastFrom = nextOffset; // The expected base offset of the last valid batch.
+        // If the scan starts at an index entry, the expected offset of the first batch is unknown.
         boolean first = index >= 0;
         while (scanner.next()) {
             boolean gap = refusesGaps && !first && scanner.baseOffset() > nextOffset;
             disorder =
                     scanner.baseOffset() < nextOffset || gap || isOutOfReach(scanner)
-                            ? "offset %s after %s".formatted(scanner.baseOffset(), nextOffset - 1)
+                            ? "offset %s follows offset %s".formatted(scanner.baseOffset(), nextOffset - 1)
                             : judge.flawOf(scanner);
             if (disorder != null) {
                 break;
@@ -85,7 +87,7 @@ public final class SegmentScrub {
         long soundBelow = fallsBehind ? lastFrom : nextOffset;
         storeIndexes();
         String flaw = disorder != null ? disorder : scanner.flaw();
-        if (!checksCrc) { // Only the indexes were wanted; a reader will meet the flaw.
+        if (!checksCrc) { // Only rebuild the indexes; a later read reports the corruption.
             segment.resize((int) end);
             if (flaw != null) {
                 segment.forgetIndexes();
@@ -100,7 +102,8 @@ public final class SegmentScrub {
         return new Result(nextOffset, goodBytes, fileBytes - goodBytes, flaw, soundBelow);
     }
 
-    /// Whether no segment can go on to there: the next one would have been begun.
+    /// Returns true if the batch's relative offset is out of range, in which case the log would
+    /// have rolled.
     private boolean isOutOfReach(BatchScanner batch) {
         long delta = batch.lastOffset() - segment.baseOffset();
         return batch.position() > 0 && (delta < 0 || delta > Integer.MAX_VALUE);
@@ -113,7 +116,8 @@ public final class SegmentScrub {
         segment.times().file().file().create();
     }
 
-    /// The last index entry from which on everything must be read; -1 for all of the segment.
+    /// Returns the last trusted offset index entry, where the scan starts, or -1 to scan the whole
+    /// segment.
     private int trustedEntry(long trustedBelow, long fileBytes) {
         var offsets = segment.offsets();
         if (trustedBelow <= segment.baseOffset()
@@ -121,7 +125,8 @@ public final class SegmentScrub {
                 || !segment.times().isSane(Long.MAX_VALUE)) {
             return -1;
         }
-        // The two reach the disk each in its own time: what the time index has not seen counts not.
+        // The indexes reach the disk independently, so ignore entries that the time index does not
+        // cover.
         int index = offsets.floor(Math.min(trustedBelow - 1, segment.times().lastOffset()));
         if (index < 0) {
             return -1;
@@ -137,9 +142,10 @@ public final class SegmentScrub {
                 : -1;
     }
 
-    /// Whether the first and the last time that are kept are those of batches: a torn entry is
-    /// none, and between them it would not rise. And whether nothing before `position` is younger:
-    /// a time index that was written before the other one knows less.
+    /// Validates the time index entries that would be kept. The first and last must match a batch,
+    /// which a torn entry does not; a torn entry between them would break the ordering. No batch
+    /// before `position` may have a larger timestamp, which happens if the time index was written
+    /// earlier than the offset index.
     private boolean timesFit(long lastOffset, int position) {
         int last = segment.times().floor(lastOffset);
         boolean sound = last < 0 || (isTimeOfBatch(0) && isTimeOfBatch(last));

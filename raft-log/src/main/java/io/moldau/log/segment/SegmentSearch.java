@@ -3,28 +3,28 @@ package io.moldau.log.segment;
 import io.moldau.log.batch.BatchLayout;
 import java.util.Optional;
 
-/// From offsets and times to places in one segment: the indexes lead near to it, the headers of
-/// batches the rest of the way.
+/// Looks up offsets and timestamps in one segment: an index gives a nearby position, and a scan of
+/// the batch headers finds the exact one.
 ///
-/// Where an index leads astray, it is written anew; where the records are damaged, nobody is told
-/// that there are none. Belongs to the thread that owns the partition.
+/// A wrong index is rebuilt. Corrupt records cause an exception, never an empty result. Must be
+/// used on the partition's shard thread.
 public final class SegmentSearch {
     private final Segment segment;
     private int foundAt = -1;
     private int foundBytes;
-    private boolean followsEntries; // The last batch that was looked for has an entry of its own.
+    private boolean followsEntries; // True if the last batch found has its own index entry.
 
     SegmentSearch(Segment segment) {
         this.segment = segment;
     }
 
-    /// Batches went, or moved.
+    /// Clears the cached lookup result after batches were removed or moved.
     void forget() {
         foundAt = -1;
     }
 
-    /// Where the batch begins that holds `offset`, or the first one behind it; the segment's size
-    /// when there is none.
+    /// Returns the position of the batch that contains `offset`, or else of the first later batch,
+    /// or the segment's size if there is none.
     public int positionOf(long offset) {
         if (offset <= segment.baseOffset()) {
             return 0;
@@ -41,8 +41,8 @@ public final class SegmentSearch {
         return position;
     }
 
-    /// From the entry before `offset` on; where batches are large, the one behind leads right to
-    /// it.
+    /// Scans from the index entry before `offset`. If batches are large, the next entry points
+    /// directly to the batch, so that entry is tried first.
     private int findByEntries(long offset) {
         var offsets = segment.offsets();
         int entry = offsets.floor(offset);
@@ -71,7 +71,8 @@ public final class SegmentSearch {
         return true;
     }
 
-    /// -1 when there is no sane batch at `start`, or only one that is behind the offset.
+    /// Returns -1 if the scan finds an invalid batch, or if the batch at `start` is already past
+    /// the offset.
     private int findFrom(int start, long offset) {
         int end = segment.sizeBytes();
         if (start >= end) {
@@ -99,15 +100,15 @@ public final class SegmentSearch {
         while (batches.next()) {
             next = batches.lastOffset() + 1;
         }
-        String reason = batches.flaw() == null ? "no way to offset " + offset : batches.flaw();
+        String reason = batches.flaw() == null ? "cannot locate offset " + offset : batches.flaw();
         return new DamagedLogException(
                 new LogDamage(segment.file().path(), batches.position(), next, -1, reason));
     }
 
-    /// Size of the batch that begins at `position`.
+    /// Returns the size of the batch that starts at `position`.
     public int batchBytesAt(int position) {
         if (position == foundAt) {
-            return foundBytes; // Whoever has just looked it up asks next.
+            return foundBytes; // Callers usually ask for the batch that they have just looked up.
         }
         var batches = segment.batchesFrom(position);
         if (!batches.next()) {
@@ -116,14 +117,14 @@ public final class SegmentSearch {
         return batches.sizeBytes();
     }
 
-    /// An offset behind all records that begin before `position`, not far behind; -1 when that is
-    /// the segment's end.
+    /// Returns an offset shortly after all batches that start before `position`, or -1 if the only
+    /// such bound is the end of the segment.
     public long offsetBehind(int position) {
         return position >= segment.sizeBytes() ? -1 : segment.offsets().offsetBehind(position);
     }
 
-    /// Where the segment's offsets end, by the headers behind its last index entry; -1 when they
-    /// cannot be read. Leaves nothing open and nothing in memory.
+    /// Returns the segment's end offset from the headers after the last index entry, or -1 if they
+    /// are unreadable. Leaves no file open and no index data in memory.
     public long endOffset() {
         if (segment.sizeBytes() == 0) {
             return segment.baseOffset();
@@ -152,15 +153,15 @@ public final class SegmentSearch {
         return scanner.flaw() == null ? end : -1;
     }
 
-    /// An offset at which a batch began when it was written, at or before the one that holds
-    /// `offset`, and not far before it.
+    /// Returns an offset at or shortly before `offset` that was a batch boundary when the segment
+    /// was written.
     public long offsetNotBehind(long offset) {
         int entry = segment.offsets().floor(offset);
         return entry < 1 ? segment.baseOffset() : segment.offsets().offset(entry - 1) + 1;
     }
 
-    /// Where the records end that can be kept of those before `damage`. Whoever met it took its
-    /// offset from the header of the batch before, and that may be the one that has rotted.
+    /// Returns the end offset of the records before `damage` that can be kept. The reported offset
+    /// comes from the header of the preceding batch, which may itself be the corrupt one.
     public long soundEndBefore(LogDamage damage) {
         var batches = segment.batchesFrom(0);
         long next = segment.baseOffset();
@@ -174,7 +175,7 @@ public final class SegmentSearch {
         return damage.fromOffset();
     }
 
-    /// The first record at or behind `fromOffset` that is not older than `timestampMs`.
+    /// Returns the first record at or after `fromOffset` whose timestamp is at least `timestampMs`.
     public Optional<RecordPoint> firstNotBefore(long timestampMs, long fromOffset) {
         segment.loadTimes();
         long next = Math.max(segment.times().offsetBefore(timestampMs), fromOffset);
@@ -196,7 +197,7 @@ public final class SegmentSearch {
         return Optional.empty();
     }
 
-    /// The first of the records at or behind `fromOffset` that carry the largest time stamp there.
+    /// Returns the first record with the largest timestamp among those at or after `fromOffset`.
     public Optional<RecordPoint> latestRecord(long fromOffset) {
         long latest = segment.maxTimestamp();
         if (fromOffset <= segment.baseOffset()) {
@@ -206,7 +207,7 @@ public final class SegmentSearch {
         long behind = BatchLayout.NO_TIMESTAMP;
         var batches = segment.batchesFrom(positionOf(fromOffset));
         while (behind < latest && batches.next()) {
-            if (batches.baseOffset() < fromOffset) { // Its header tells of earlier records, too.
+            if (batches.baseOffset() < fromOffset) { // Its header covers earlier records too.
                 within = RecordSearch.latest(segment.file(), batches, fromOffset);
             } else {
                 behind = Math.max(behind, batches.maxTimestamp());

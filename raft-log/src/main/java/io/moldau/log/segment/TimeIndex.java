@@ -1,12 +1,12 @@
 package io.moldau.log.segment;
 
-/// How far the segment's largest time stamp had risen at some of its offsets.
+/// A sparse index of the segment's largest timestamp so far, by offset.
 ///
 /// ```
-/// largest time stamp so far i64 | last offset of the batch that has it, less the base i32
+/// largest timestamp so far i64 | last offset of its batch, relative to the base offset i32
 /// ```
 ///
-/// Whatever is younger than an entry's time stamp stands behind that entry's batch.
+/// Every record with a larger timestamp than an entry's comes after that entry's batch.
 final class TimeIndex {
     static final int ENTRY_BYTES = 12;
 
@@ -24,13 +24,13 @@ final class TimeIndex {
         return entries;
     }
 
-    /// Sees to it that the next [#add] needs nothing of the disk.
+    /// Ensures that the next [#add] does no I/O.
     void makeRoom() {
         lastTimestamp();
         entries.append();
     }
 
-    /// Adds an entry, unless time has not advanced since the last one.
+    /// Adds an entry if its timestamp is larger than the last one.
     void add(long timestampMs, long offset) {
         if (timestampMs <= lastTimestamp()) {
             return;
@@ -49,7 +49,7 @@ final class TimeIndex {
         return baseOffset + entries.buffer(index).getInt(at + Long.BYTES);
     }
 
-    /// -1 when there is no entry.
+    /// Returns -1 if the index is empty.
     long lastTimestamp() {
         if (!lastKnown) {
             int count = entries.count();
@@ -59,19 +59,19 @@ final class TimeIndex {
         return lastTimestamp;
     }
 
-    /// The segment's base when there is no entry.
+    /// Returns the base offset if the index is empty.
     long lastOffset() {
         int count = entries.count();
         return count == 0 ? baseOffset : offset(count - 1);
     }
 
-    /// An offset before which every record is older than `timestampMs`.
+    /// Returns an offset before which every record is older than `timestampMs`.
     long offsetBefore(long timestampMs) {
         int index = entries.floor(timestampMs, this::timestamp);
         return index < 0 ? baseOffset : offset(index);
     }
 
-    /// The last entry whose offset is not above `offset`; -1 when there is none.
+    /// Returns the last entry whose offset is at most `offset`, or -1 if there is none.
     int floor(long offset) {
         int entry = entries.count() - 1;
         while (entry >= 0 && offset(entry) > offset) {
@@ -80,7 +80,7 @@ final class TimeIndex {
         return entry;
     }
 
-    /// Forgets every entry at or behind `offset`.
+    /// Removes the entries at or after `offset`.
     void truncateToOffset(long offset) {
         int keep = entries.count();
         while (keep > 0 && offset(keep - 1) >= offset) {
@@ -96,7 +96,8 @@ final class TimeIndex {
         lastKnown = false;
     }
 
-    /// Whether time stamps and offsets rise and stay below `endOffset`.
+    /// Returns true if timestamps and offsets increase strictly and all offsets are below
+    /// `endOffset`.
     boolean isSane(long endOffset) {
         if (!entries.isWhole()) {
             return false;

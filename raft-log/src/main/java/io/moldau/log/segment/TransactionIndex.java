@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The transactions that were aborted by a marker in this segment, in the order of the markers.
+/// The transactions whose abort marker is in this segment, in marker order.
 ///
 /// ```
 /// version i16 = 0 | producer id i64 | first offset i64 | last offset i64 | last stable offset i64
 /// ```
 ///
-/// A segment in which none was aborted has no file, as in Kafka. Entries are written at once: they
-/// are rare, and nothing but the records before the segment could bring them back.
+/// As in Kafka, a segment without aborted transactions has no file. Entries are written
+/// immediately, because they are rare and rebuilding them may require the earlier segments.
 public final class TransactionIndex {
     static final int ENTRY_BYTES = 34;
     private static final short VERSION = 0;
@@ -33,12 +33,12 @@ public final class TransactionIndex {
         return entries.file();
     }
 
-    /// Where its file is, or would be.
+    /// Returns the path of the file, which may not exist.
     public Path path() {
         return entries.file().path();
     }
 
-    /// What such a file says; empty when it cannot be one.
+    /// Parses the content of an index file. Returns empty if it is malformed.
     public static Optional<List<AbortedTransaction>> decode(ByteBuffer file) {
         if (file.remaining() % ENTRY_BYTES != 0) {
             return Optional.empty();
@@ -55,14 +55,14 @@ public final class TransactionIndex {
         return Optional.of(all);
     }
 
-    /// A file that says so.
+    /// Serializes the entries as the content of an index file.
     public static ByteBuffer encode(List<AbortedTransaction> all) {
         var file = ByteBuffer.allocate(all.size() * ENTRY_BYTES);
         all.forEach(aborted -> put(file, aborted));
         return file.flip();
     }
 
-    /// Another file was put in its place.
+    /// Discards the cached state after the file was replaced.
     public void reload() {
         entries.reset();
         entries.file().onReplaced();
@@ -76,16 +76,15 @@ public final class TransactionIndex {
                 .putLong(aborted.lastStableOffset());
     }
 
-    /// @throws UncheckedIOException the disk refused
+    /// @throws UncheckedIOException on a disk error
     public void add(AbortedTransaction aborted) {
         put(entries.append(), aborted);
         entries.store();
     }
 
-    /// Keeps it for readers in any case.
+    /// Adds an entry, which readers see even if the write fails.
     ///
-    /// @return false if the disk refused it, and [#store] is to be called before anything counts on
-    ///   the file
+    /// @return false if the write failed; call [#store] before relying on the file
     public boolean note(AbortedTransaction aborted) {
         put(entries.append(), aborted);
         try {
@@ -96,9 +95,9 @@ public final class TransactionIndex {
         }
     }
 
-    /// Writes what the disk refused before.
+    /// Retries the writes that failed earlier.
     ///
-    /// @throws UncheckedIOException it does so again
+    /// @throws UncheckedIOException if the write fails again
     public void store() {
         entries.store();
     }
@@ -116,8 +115,8 @@ public final class TransactionIndex {
         return entries.buffer(index).getLong(at + field);
     }
 
-    /// Adds to `into` what concerns a reader of the records from `from` on and below `below`.
-    /// Returns whether the segments behind this one have nothing to add.
+    /// Adds to `into` the aborted transactions that overlap the offsets from `from` to `below`,
+    /// exclusive. Returns true if later segments cannot contain any more.
     public boolean collect(long from, long below, List<AbortedTransaction> into) {
         int count = entries.count();
         for (int i = firstEndedAtOrBehind(from, count); i < count; i++) {
@@ -146,14 +145,14 @@ public final class TransactionIndex {
         return low;
     }
 
-    /// Forgets what ended at or behind `offset`.
+    /// Removes the transactions whose marker is at or after `offset`.
     void truncateTo(long offset) {
         truncateTo(offset, _ -> true);
     }
 
-    /// The same for a file that may end with entries that a crash has torn.
+    /// Like [#truncateTo(long)], for a file whose last entries may have been torn by a crash.
     ///
-    /// @param isReal whether the marker of an entry is in the log
+    /// @param isReal returns true if an entry's marker is in the log
     void truncateTo(long offset, Predicate<AbortedTransaction> isReal) {
         int keep = 0;
         for (long last = -1; keep < entries.count() && isBetween(keep, last, offset); keep++) {

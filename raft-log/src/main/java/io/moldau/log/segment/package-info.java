@@ -1,7 +1,8 @@
-/// One segment's files: records, offset index, time index, and the bounded set of open descriptors.
+/// The files of one log segment (records, offset index, time index and transaction index), the
+/// bounded pool of open files, and the asynchronous deletion of files.
 ///
-/// What lives here: positions and offsets of one segment, nothing of the partition around it. What
-/// it may touch: the batch format (`log.batch`) and the disk (`env`). Who calls it: `log`.
+/// This package works with the positions and offsets of a single segment. The `log` package
+/// combines segments into a partition's log.
 @NullMarked
 package io.moldau.log.segment;
 

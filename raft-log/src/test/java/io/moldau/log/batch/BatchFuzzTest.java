@@ -11,21 +11,21 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.junit.jupiter.api.Test;
 
-/// Throws damaged batches whose checksum is right at the validator. Whatever comes, it says yes or
-/// no, and what it lets in Kafka's own reader can read.
+/// Feeds the validator corrupted batches that have a valid CRC. It must accept or reject each
+/// without throwing, and Kafka's own reader must be able to read every accepted batch.
 ///
-/// `-Dfuzz.inputs=1000000` runs as many, `-Dfuzz.seed=…` repeats a run; the seed of a failed run is
-/// in its message.
+/// `-Dfuzz.inputs=1000000` sets the number of inputs and `-Dfuzz.seed=…` repeats a run. A failure
+/// message includes the seed.
 class BatchFuzzTest {
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 10_000);
     private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
     private static final int RECORDS_MAX = 30;
     private static final int CHANGES_MAX = 4;
 
-    /// Behind it begins what the checksum covers.
+    /// The start of the bytes that the CRC covers.
     private static final int CHECKSUM_END = 21;
 
-    /// What a collected heap may hold more at the end than at the beginning.
+    /// The maximum growth of the live heap during the run.
     private static final long GROWTH_BYTES_MAX = 16L << 20;
 
     private static final BatchRules OPEN =
@@ -42,7 +42,7 @@ class BatchFuzzTest {
         long startNanos = System.nanoTime();
         for (int i = 0; i < INPUTS; i++) {
             if (i == INPUTS / 10) {
-                heapBefore = heapBytes(); // What is made once is there by now.
+                heapBefore = heapBytes(); // One-time allocations have happened by now.
             }
             var batch = damaged(batches.get(random.nextInt(batches.size())));
             if (passes(batch, i)) {
@@ -53,7 +53,7 @@ class BatchFuzzTest {
         long grownBytes = heapBytes() - heapBefore;
 
         System.out.printf(
-                "batch fuzzing: %s inputs, %.0f per second, %s let in, heap grew by %s KiB%n",
+                "batch fuzzing: %s inputs, %.0f per second, %s accepted, heap grew by %s KiB%n",
                 INPUTS, INPUTS / seconds, letIn, grownBytes >> 10);
         assertThat(letIn).isBetween(1, INPUTS - 1);
         assertThat(grownBytes).isLessThan(GROWTH_BYTES_MAX);
@@ -71,7 +71,7 @@ class BatchFuzzTest {
         }
     }
 
-    /// Whole batches of every codec and of many sizes.
+    /// Returns valid batches of every codec and of many sizes.
     private static List<ByteBuffer> batches() {
         var batches = new ArrayList<ByteBuffer>();
         for (var codec : codecs()) {
@@ -91,7 +91,7 @@ class BatchFuzzTest {
                 Compression.zstd().build());
     }
 
-    /// A copy with a few bytes changed behind the checksum, which is made to fit again.
+    /// Returns a copy with a few bytes changed after the CRC field, and a recomputed CRC.
     private ByteBuffer damaged(ByteBuffer whole) {
         var batch = ByteBuffer.allocate(whole.remaining()).put(whole.duplicate()).flip();
         int changes = random.nextInt(1, CHANGES_MAX + 1);
@@ -116,7 +116,7 @@ class BatchFuzzTest {
         assertThat(count).isEqualTo(BatchLayout.recordCount(batch, 0));
     }
 
-    @SuppressWarnings("DoNotCall") // Only what is still reachable counts.
+    @SuppressWarnings("DoNotCall") // Only reachable objects should count.
     private static long heapBytes() {
         System.gc();
         var runtime = Runtime.getRuntime();

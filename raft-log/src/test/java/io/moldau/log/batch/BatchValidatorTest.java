@@ -39,7 +39,7 @@ class BatchValidatorTest {
         assertThat(fault.error()).isEqualTo(error);
     }
 
-    /// A changed batch whose checksum fits, so that only the change itself can be to blame.
+    /// Recomputes the CRC of a modified batch, so that only the modification can cause a rejection.
     private static ByteBuffer sealed(ByteBuffer batch) {
         BatchLayout.sealChecksum(batch, 0, batch.remaining());
         return batch;

@@ -14,10 +14,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/// What the reader says of records, against how they were written byte by byte; also where numbers
-/// take more bytes than they need.
+/// Compares the reader's results with records that are encoded byte by byte, including varints that
+/// are longer than necessary.
 class RecordReaderPropertyTest {
-    /// @param padded which of the numbers are one byte longer than they need be
+    /// @param padded a bit mask of the varints that are one byte longer than necessary
     record Written(
             long timeDelta,
             int offsetDelta,

@@ -32,12 +32,13 @@ public final class TestBatches {
         return new TestBatches();
     }
 
-    /// A plain batch of `count` records, keys `k0`, `k1`… and values `v0`, `v1`….
+    /// Returns an uncompressed batch of `count` records with keys `k0`, `k1`… and values `v0`,
+    /// `v1`….
     public static ByteBuffer batchOf(int count) {
         return batch().records(count).build();
     }
 
-    /// A plain batch with one record for each value.
+    /// Returns an uncompressed batch with one record for each value.
     public static ByteBuffer batchOf(String... values) {
         var builder = batch();
         for (var value : values) {
@@ -51,7 +52,7 @@ public final class TestBatches {
         return this;
     }
 
-    /// For batches that do not come from a client.
+    /// Sets the base offset and leader epoch, for batches that do not come from a client.
     public TestBatches at(long offset, int epoch) {
         baseOffset = offset;
         leaderEpoch = epoch;
@@ -75,7 +76,8 @@ public final class TestBatches {
         return this;
     }
 
-    /// The time stamp of the next record that has none of its own; each later one is 1 ms younger.
+    /// Sets the timestamp of the first record that has no explicit one. Each later record's is 1 ms
+    /// higher.
     public TestBatches timestamps(long firstMs) {
         firstTimestampMs = firstMs;
         return this;
@@ -105,7 +107,7 @@ public final class TestBatches {
         return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /// The batch in a heap buffer of its own.
+    /// Returns the batch in a new heap buffer.
     public ByteBuffer build() {
         try (var builder =
                 MemoryRecords.builder(
@@ -128,13 +130,13 @@ public final class TestBatches {
         }
     }
 
-    /// As [#build], in direct memory.
+    /// Like [#build], but returns a direct buffer.
     public ByteBuffer buildDirect() {
         var heap = build();
         return ByteBuffer.allocateDirect(heap.remaining()).put(heap).flip();
     }
 
-    /// What a buffer of batches says, one string for each record: `offset=value`.
+    /// Returns `offset=value` for each record in a buffer of batches.
     public static List<String> values(ByteBuffer batches) {
         var values = new ArrayList<String>();
         for (var record : MemoryRecords.readableRecords(batches.duplicate()).records()) {

@@ -11,7 +11,7 @@ class CleanPlanTest {
     private static final long NOW = 1_000_000;
     private static final Rules RULES = new Rules(0.5, 0, Long.MAX_VALUE);
 
-    /// Three segments of 100 bytes and ten offsets; the records of each are younger by 1 s.
+    /// Three segments of 100 bytes and ten offsets, with timestamps 1 s apart.
     private static final List<Candidate> CLOSED =
             List.of(segment(0, NOW - 3_000), segment(10, NOW - 2_000), segment(20, NOW - 1_000));
 

@@ -14,7 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyHashTest {
-    /// From the reference implementation: the key is 00 01 … 0f, the input 00 01 … length-1.
+    /// Test vectors of the reference implementation: the key is 00 01 … 0f, the input 00 01 …
+    /// length-1.
     @ParameterizedTest
     @CsvSource({
         "0, a3817f04ba25a8e66df67214c7550293",
@@ -39,7 +40,7 @@ class KeyHashTest {
         assertThat(HexFormat.of().formatHex(bytes.array())).isEqualTo(expected);
     }
 
-    /// As the paper has it, a byte at a time.
+    /// A straightforward implementation that follows the paper.
     private static final class Dull {
         private long v0;
         private long v1;

@@ -46,7 +46,7 @@ class OffsetMapTest {
 
     @Test
     void refusesAKeyBeyondItsMemoryAndKeepsTheOthers() {
-        // given: room for 24 bytes each, of which 9 in 10 may be taken
+        // given: 100 slots, of which 90 may be occupied
         var map = new OffsetMap(1_000_000, 100 * OffsetMap.SLOT_BYTES, 0.9);
 
         // when
@@ -60,7 +60,7 @@ class OffsetMapTest {
         assertThat(map.sizeBytes()).isEqualTo(100 * OffsetMap.SLOT_BYTES);
         assertThat(get(map, 89)).isEqualTo(89);
         assertThat(get(map, 90)).isEqualTo(-1);
-        assertThat(put(map, 5, 1_000)).as("a key that it has").isTrue();
+        assertThat(put(map, 5, 1_000)).as("updating an existing key").isTrue();
         assertThat(map.lastOffset()).isEqualTo(1_000);
     }
 

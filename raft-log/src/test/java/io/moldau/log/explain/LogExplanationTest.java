@@ -17,7 +17,7 @@ class LogExplanationTest {
     private static final long EVERYTHING = Long.MAX_VALUE;
     private static final CleanPlan NOTHING = new CleanPlan(0, 0, 0, 0, false, false);
 
-    /// Segments of 100 records and one megabyte each, by the age of their newest record.
+    /// Returns segments of 100 records and 1 MB each, given the age of each one's newest record.
     private static LogFacts segments(long... agesMs) {
         var segments =
                 Stream.iterate(0, i -> i < agesMs.length, i -> i + 1)
@@ -72,7 +72,7 @@ class LogExplanationTest {
         assertThat(reports.getFirst().next()).isEqualTo(Fate.CLOSED);
         assertThat(reports.getFirst().why())
                 .isEqualTo(
-                        "active segment; newest record 60 s old; closes in 6.9 d, or when it reaches 1 GB; deleted in 6.9 d if nothing more comes");
+                        "active segment; newest record 60 s old; rolls in 6.9 d, or when it reaches 1 GB; deleted in 6.9 d if no more records arrive");
     }
 
     @Test
@@ -86,7 +86,7 @@ class LogExplanationTest {
         // then
         assertThat(report.next()).isEqualTo(Fate.CLOSED);
         assertThat(report.dueMs()).isLessThanOrEqualTo(NOW);
-        assertThat(report.why()).contains("closes at the next check, within 5 min");
+        assertThat(report.why()).contains("rolls at the next check, within 5 min");
     }
 
     @Test
@@ -107,7 +107,7 @@ class LogExplanationTest {
         assertThat(report.dueMs()).isEqualTo(Long.MAX_VALUE);
         assertThat(report.why())
                 .isEqualTo(
-                        "newest record 8 d old, retention.ms is 7 d, but the records are not all committed: the high watermark is 50");
+                        "newest record 8 d old, retention.ms is 7 d, but not all records are committed: the high watermark is 50");
     }
 
     @Test
@@ -116,7 +116,7 @@ class LogExplanationTest {
 
         assertThat(report.why())
                 .isEqualTo(
-                        "newest record 8 d old, but an older segment stays, and retention leaves no hole");
+                        "newest record 8 d old, but an older segment is retained, and segments are deleted in order");
     }
 
     @Test
@@ -126,7 +126,7 @@ class LogExplanationTest {
 
         assertThat(reports.getFirst().why())
                 .isEqualTo(
-                        "the log has 3 MB, retention.bytes is 2 MB: deleted at the next check, within 5 min");
+                        "the log size is 3 MB, retention.bytes is 2 MB: deleted at the next check, within 5 min");
     }
 
     @Test
@@ -135,7 +135,7 @@ class LogExplanationTest {
         var reports = explain(segments(MINUTE, MINUTE, MINUTE), config);
 
         assertThat(reports.getFirst().why())
-                .isEqualTo("retention.ms is -1, retention.bytes is 5 MB: deleted after 3 MB more");
+                .isEqualTo("retention.ms is -1, retention.bytes is 5 MB: deleted after another 3 MB is written");
     }
 
     @Test
@@ -144,7 +144,7 @@ class LogExplanationTest {
 
         assertThat(report.next()).isEqualTo(Fate.KEPT);
         assertThat(report.why())
-                .isEqualTo("retention.ms is -1, and so is retention.bytes: kept for ever");
+                .isEqualTo("retention.ms is -1, retention.bytes is -1: retained indefinitely");
     }
 
     @Test
@@ -161,7 +161,7 @@ class LogExplanationTest {
         var empty = facts(List.of(new LogFacts.Segment(100, 100, 0, NOW, -1)), NOTHING, 0);
 
         assertThat(explain(empty, LogConfig.defaults()).getFirst().why())
-                .isEqualTo("empty: the next record comes here");
+                .isEqualTo("empty active segment");
     }
 
     private static List<SegmentReport> compacted(CleanPlan plan, long cleanedUpTo, String policy) {
@@ -174,7 +174,7 @@ class LogExplanationTest {
     void saysThatALogIsNotDirtyEnough() {
         var reports = compacted(new CleanPlan(2, 100, 880, 120, false, false), 100, "compact");
 
-        assertThat(reports.get(0).why()).isEqualTo("compacted already");
+        assertThat(reports.get(0).why()).isEqualTo("already compacted");
         assertThat(reports.get(1).next()).isEqualTo(Fate.COMPACTED);
         assertThat(reports.get(1).why())
                 .isEqualTo("min.cleanable.dirty.ratio not reached: 0.12 of 0.5");
@@ -200,7 +200,7 @@ class LogExplanationTest {
         assertThat(reports.get(1).dueMs()).isEqualTo(NOW + 118 * MINUTE);
         assertThat(reports.get(2).why())
                 .isEqualTo(
-                        "not all its records are committed, decided and on the disk: that is so up to offset 200");
+                        "only records below offset 200 are committed, flushed and not in an open transaction");
     }
 
     @Test
@@ -221,8 +221,8 @@ class LogExplanationTest {
         assertThat(reports)
                 .extracting(SegmentReport::why)
                 .containsExactly(
-                        "kept for ever: cleanup.policy is empty",
-                        "active; cleanup.policy is empty");
+                        "retained indefinitely: cleanup.policy is empty",
+                        "active segment; cleanup.policy is empty");
     }
 
     @Test

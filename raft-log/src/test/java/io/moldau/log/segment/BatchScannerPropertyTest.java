@@ -13,7 +13,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
-/// A scanner steps over batches of all sizes, whether many fit into its memory or none does.
+/// Tests that the scanner iterates over batches of all sizes, from many per buffer to larger than
+/// the buffer.
 class BatchScannerPropertyTest {
     private static final int SCRATCH_BYTES = 8 * 1024;
     private static final int LENGTH_AT = 8;

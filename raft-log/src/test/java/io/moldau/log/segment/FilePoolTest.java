@@ -26,7 +26,7 @@ class FilePoolTest {
     private volatile Watcher beforeOpen = _ -> {};
     private volatile Watcher afterOpen = _ -> {};
 
-    /// Told of a file that is opened, by whoever opens it.
+    /// Called on the thread that opens a file.
     private interface Watcher {
         void on(Path path) throws Exception;
     }
@@ -140,7 +140,7 @@ class FilePoolTest {
         }
     }
 
-    /// A flush may open a file that its owner is just replacing.
+    /// A flush may open a file while its owner is replacing it.
     @Test
     void aFileThatIsReplacedWhileItIsOpenedIsOpenedAgain() {
         // given

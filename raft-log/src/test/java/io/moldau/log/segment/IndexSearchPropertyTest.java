@@ -13,7 +13,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
-/// A search that guesses finds what a sorted map finds, however unevenly the keys rise.
+/// Tests that interpolation search returns the same entry as a sorted map, for any distribution of
+/// keys.
 class IndexSearchPropertyTest {
     private static final Path FOLDER = Path.of("/index");
     private static final long BASE = 1_000;
@@ -48,7 +49,7 @@ class IndexSearchPropertyTest {
             index.add(offset, i * 4096);
             expected.put(offset, i);
         }
-        if (cut && !expected.isEmpty()) { // What was believed of the last entry is no longer true.
+        if (cut && !expected.isEmpty()) { // Truncation must invalidate the cached last key.
             assertThat(index.floor(Long.MAX_VALUE)).isEqualTo(steps.size() - 1);
             index.truncateToPosition((steps.size() - 1) * 4096);
             expected.pollLastEntry();
