@@ -23,10 +23,11 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/// Makes things go wrong, as the seed has it.
+/// Injects the faults of a scenario at times that are drawn from its seed.
 ///
-/// What is acknowledged is on `min.insync.replicas` nodes, so that fewer of them at a time may lose
-/// what they have: a node that came back unclean counts until it is in sync again.
+/// An acknowledged record is on at least `min.insync.replicas` nodes, so fewer than that many nodes
+/// may lose data at the same time. A node that restarts after an unclean shutdown counts toward
+/// that limit until it rejoins the ISR.
 final class Nemesis {
     private static final Set<Fault> STRUCK_ELSEWHERE =
             EnumSet.of(
@@ -43,10 +44,11 @@ final class Nemesis {
     private final Map<Fault, Luck> lucks = new EnumMap<>(Fault.class);
     private final boolean[][] damaged;
 
-    /// By node: what has rotted may not be found before the end.
+    /// By node ID: whether a bit was flipped on its disk. The corruption may stay undetected until
+    /// the end of the run.
     private final boolean[] rotten;
 
-    /// By node: how many troubles its disk is in that it may not know of yet.
+    /// By node ID: the number of active disk faults that the node may not have detected yet.
     private final int[] failing;
 
     private Uuid topic;
@@ -103,7 +105,7 @@ final class Nemesis {
             case CUT -> cut(node.id(), luck);
             case ISOLATION -> isolate(node, luck);
             case BREAK -> breakStream(luck);
-            case DELAY, LAG, COMMAND_LOSS, COMMAND_AGAIN, DROP, DUPLICATE -> {} // Where they are.
+            case DELAY, LAG, COMMAND_LOSS, COMMAND_AGAIN, DROP, DUPLICATE -> {} // In transit.
             case FALSE_ALARM -> fence(node);
             case CONTROLLER_CHANGE -> cluster.controller().replace();
             case ELECTION ->
@@ -128,9 +130,10 @@ final class Nemesis {
         }
     }
 
-    /// A log of which a sync has failed stays closed until its node starts again. Where records are
-    /// synced before they are promised nothing is lost by that; but whoever lost a disk meanwhile
-    /// needs somebody who kept his.
+    /// Makes the node's next syncs fail. The node is restarted afterwards, to reopen the logs whose
+    /// sync failed. If records are synced before they are acknowledged, the failure loses no
+    /// acknowledged data. However, a node that loses its disk in the meantime needs an intact
+    /// replica to copy from.
     private void failSyncs(SimNode node, Luck luck) {
         if (!node.isAlive() || !mayRefuseSyncs(node)) {
             return;
@@ -152,8 +155,8 @@ final class Nemesis {
         return (cluster.mix().flushes() && !losesDisks) || mayLose(node.id());
     }
 
-    /// Whichever process found out is ended: it has to be, by whoever looks after it. Until then it
-    /// may be in sync and not know yet what it has lost.
+    /// Repairs the disk and later kills the process that saw the failure, as an operator would have
+    /// to. Until then, the node may still be in the ISR without having detected its data loss.
     private void endFailure(SimNode node, Luck luck) {
         node.disk().repair();
         long life = node.life();
@@ -194,7 +197,8 @@ final class Nemesis {
         }
     }
 
-    /// A full disk refuses syncs as well, and may have dropped by then what it was to keep.
+    /// Fills the node's disk. A full disk also fails syncs, and may already have dropped the
+    /// unsynced data.
     private void fill(SimNode node, Luck luck) {
         if (!mayRefuseSyncs(node)) {
             return;
@@ -231,7 +235,7 @@ final class Nemesis {
                         });
     }
 
-    /// It hears nothing for a while, and then everything at once.
+    /// Isolates the node from the quorum for a while, and then lets it catch up from a snapshot.
     private void jump(SimNode node, Luck luck) {
         node.isolated(true);
         cluster.timeline()
@@ -306,13 +310,14 @@ final class Nemesis {
         return true;
     }
 
-    /// A node that is in sync again has everything again.
+    /// Stops counting a replica toward the data loss limit once it has rejoined the ISR.
     void onImage(ClusterImage image) {
         if (image.topic(Mix.TOPIC) == null) {
-            return; // Between two of that name.
+            return; // The topic is being recreated.
         }
         if (!image.topic(Mix.TOPIC).id().equals(topic)) {
-            // Whoever was away when it was made has nothing to lose, and is no help to the others.
+            // A node that was offline when the topic was created has no copy to restore others
+            // from.
             topic = image.topic(Mix.TOPIC).id();
             for (var lost : damaged) {
                 Arrays.fill(lost, 0, cluster.mix().partitions(), true);
@@ -345,7 +350,7 @@ final class Nemesis {
                         }
                     };
             node.beginShutdown(stop);
-            // Nobody waits for ever.
+            // The controlled shutdown times out.
             cluster.timeline().in(luck.between(20, 600), () -> node.deliver(life, stop));
         }
     }
@@ -396,9 +401,9 @@ final class Nemesis {
         cluster.metadata().submit(new FenceNode(node.id(), known.nodeEpoch()));
     }
 
-    /// A move that is called off, or overtaken by the next, takes away replicas that it had brought
-    /// in sync: then fewer than `min.insync.replicas` may be left that have what was acknowledged.
-    /// Who does that must not lose a disk as well.
+    /// Starts or cancels a reassignment. Cancelling or replacing a reassignment removes replicas
+    /// that it has added to the ISR, which may leave the acknowledged records on fewer than
+    /// `min.insync.replicas` nodes. Scenarios that lose data therefore let a reassignment finish.
     private void reassign(Luck luck) {
         int partition = luck.below(cluster.mix().logs());
         if (cluster.mix().mayLose() && cluster.partition(partition).reassigning()) {
@@ -410,8 +415,9 @@ final class Nemesis {
         cluster.metadata().submit(new AlterReassignments(List.of(move)));
     }
 
-    /// A topic whose only replica in sync loses its disk has no leader ever after: where disks are
-    /// lost, all nodes are there when it is made.
+    /// Recreates the topic. If the only in-sync replica of a new partition loses its disk, the
+    /// partition stays leaderless forever. Scenarios that lose data therefore recreate the topic
+    /// only while all nodes are online.
     private void recreate(Luck luck) {
         var image = cluster.metadata().newest();
         boolean allWell = true;
@@ -427,7 +433,8 @@ final class Nemesis {
         }
     }
 
-    /// An operator who allows that records are lost has someone lead wherever nobody does.
+    /// Triggers an unclean election for leaderless partitions if the scenario allows it, as an
+    /// operator would.
     void repair() {
         boolean leaderless = false;
         for (int partition = 0; partition < cluster.mix().logs(); partition++) {
@@ -438,7 +445,7 @@ final class Nemesis {
         }
     }
 
-    /// No fault from now on, and those that last end.
+    /// Stops injecting faults and ends the active ones.
     void heal() {
         over = true;
         cluster.network().heal();

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Many seeds, on as many threads as there are cores; each seed in one of them alone.
+/// Runs a range of seeds with one thread per core. Each seed runs on a single thread.
 public final class SeedRun {
     private final Rules rules;
     private final Set<Fault> without;
@@ -33,7 +33,7 @@ public final class SeedRun {
     private final AtomicReference<Verdict> failed = new AtomicReference<>();
     private final Set<Long> failedSeeds = new ConcurrentSkipListSet<>();
 
-    // Under this object's lock.
+    // Guarded by this object's lock.
     private long nextSeed;
     private long left;
 
@@ -41,9 +41,9 @@ public final class SeedRun {
         this(rules, Set.of(), Set.of(), false);
     }
 
-    /// @param without faults that no seed has
-    /// @param with seeds that lack one of these are passed over
-    /// @param keepsGoing after a seed has failed
+    /// @param without the faults to exclude from every scenario
+    /// @param with the workloads that a scenario must have; other seeds are skipped
+    /// @param keepsGoing whether to continue after a seed has failed
     public SeedRun(Rules rules, Set<Fault> without, Set<Subject> with, boolean keepsGoing) {
         this.rules = rules;
         this.without = without;
@@ -51,8 +51,8 @@ public final class SeedRun {
         this.keepsGoing = keepsGoing;
     }
 
-    /// Runs from the seed `first` on, until one fails, `count` are done, or the time is up. Returns
-    /// the one that failed first.
+    /// Runs seeds starting at `first`, until one fails, `count` seeds have run, or the deadline
+    /// passes. Returns the first failure.
     public Optional<Verdict> run(long first, long count, long deadlineNanos) {
         synchronized (this) {
             nextSeed = first;
@@ -69,7 +69,7 @@ public final class SeedRun {
         return Optional.ofNullable(failed.get());
     }
 
-    /// Null when the run is over.
+    /// Returns the next scenario to run, or null if the run is over.
     private synchronized @Nullable Mix next() {
         boolean isStopped =
                 (failed.get() != null && !keepsGoing) || Thread.currentThread().isInterrupted();
@@ -106,7 +106,7 @@ public final class SeedRun {
         }
     }
 
-    /// A seed that runs when the time is up is finished.
+    /// Waits for the worker. A seed that is still running at the deadline runs to completion.
     private static void join(Thread thread, long deadlineNanos) {
         try {
             long ms = Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000);
@@ -139,22 +139,22 @@ public final class SeedRun {
         return seedsWith.getOrDefault(subject, 0L);
     }
 
-    /// The last one that was begun.
+    /// Returns the last seed that was started or skipped.
     public synchronized long lastSeed() {
         return nextSeed - 1;
     }
 
-    /// In rising order.
+    /// Returns the failed seeds in ascending order.
     public List<Long> failedSeeds() {
         return List.copyOf(failedSeeds);
     }
 
-    /// Commits of offsets that were answered.
+    /// Returns the number of acknowledged offset commits.
     public long acknowledgedCommits() {
         return commits.sum();
     }
 
-    /// How often a node began to coordinate a group.
+    /// Returns how many times a node became the coordinator of a group.
     public long takeovers() {
         return takeovers.sum();
     }
@@ -163,14 +163,15 @@ public final class SeedRun {
         return virtualMs.sum() / 3_600_000.0;
     }
 
-    /// How often each fault has struck.
+    /// Returns how many times each fault was injected.
     public Map<Fault, Long> struck() {
         var counts = new EnumMap<Fault, Long>(Fault.class);
         struck.forEach((fault, times) -> counts.put(fault, times.sum()));
         return counts;
     }
 
-    /// The same failure with as few faults as it needs.
+    /// Excludes faults one at a time while the seed still fails, and returns the smallest failure
+    /// found.
     public static Verdict shrunk(Verdict failure, Rules rules) {
         var smallest = failure;
         for (var fault : failure.mix().faults()) {

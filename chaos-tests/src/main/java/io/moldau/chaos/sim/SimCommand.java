@@ -14,22 +14,21 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `moldau chaos sim`: seeds, until one fails or enough have not.
+/// Implements `moldau chaos sim`, which runs seeds until one fails or the limit is reached.
 ///
-/// Ends with 0 only when seeds were run and nothing was found.
+/// The exit status is 0 only if at least one seed ran and no invariant was violated.
 @Command(
         name = "sim",
         mixinStandardHelpOptions = true,
         description = {
-            "Simulates clusters with faults, each from a seed, on all cores, and looks for lost "
-                    + "records and commits.",
-            "Without --seeds and --minutes it tries 10,000 seeds."
+            "Simulates clusters under faults, one per seed, on all cores, and checks for lost records and offset commits.",
+            "Runs 10,000 seeds unless --seeds or --minutes is given."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:seeds were run, and every promise was kept",
-            "1:a promise was broken, or nothing was run",
-            "2:the command was not understood"
+            "0:at least one seed ran, and no invariant was violated",
+            "1:an invariant was violated, or no seed ran",
+            "2:usage error"
         })
 public final class SimCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -38,44 +37,44 @@ public final class SimCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Option(names = "--seeds", description = "How many seeds to try.", paramLabel = "N")
+    @Option(names = "--seeds", description = "Number of seeds to run.", paramLabel = "N")
     private Long count;
 
-    @Option(names = "--minutes", description = "How long to try.", paramLabel = "M")
+    @Option(names = "--minutes", description = "Time limit in minutes.", paramLabel = "M")
     private Double minutes;
 
-    @Option(names = "--from", description = "The first seed; random without.", paramLabel = "S")
+    @Option(names = "--from", description = "First seed to run. Default: a random seed.", paramLabel = "S")
     private Long first;
 
-    @Option(names = "--seed", description = "Replays this seed alone.", paramLabel = "S")
+    @Option(names = "--seed", description = "Replays only this seed.", paramLabel = "S")
     private Long seed;
 
     @Option(
             names = "--without",
             split = ",",
-            description = "Faults to leave out: ${COMPLETION-CANDIDATES}.",
+            description = "Faults to exclude: ${COMPLETION-CANDIDATES}.",
             paramLabel = "FAULT")
     private Set<Fault> without = EnumSet.noneOf(Fault.class);
 
     @Option(
             names = "--with",
             split = ",",
-            description = "Tries only seeds that have all of these: ${COMPLETION-CANDIDATES}.",
-            paramLabel = "SUBJECT")
+            description = "Runs only seeds that have all of these workloads: ${COMPLETION-CANDIDATES}.",
+            paramLabel = "WORKLOAD")
     private Set<Subject> with = EnumSet.noneOf(Subject.class);
 
     @Option(
             names = "--keep-going",
-            description = "Goes on after a seed has failed, and names all that do.")
+            description = "Continues after a failure and lists all seeds that fail.")
     private boolean keepsGoing;
 
-    @Option(names = "--trace", description = "With --seed: prints all that happened.")
+    @Option(names = "--trace", description = "With --seed, prints the event trace.")
     private boolean trace;
 
     @Option(
             names = "--format",
             defaultValue = "text",
-            description = "text or json: what it comes to, for people or programs.",
+            description = "Output format: text or json.",
             paramLabel = "FORMAT")
     private Format format;
 
@@ -129,11 +128,11 @@ public final class SimCommand implements Callable<Integer> {
                 out.flush();
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt(); // The last line is printed by who ended this.
+            Thread.currentThread().interrupt(); // The caller prints the final line.
         }
     }
 
-    /// What a failing seed comes down to, once more and told from its end: the way there.
+    /// Replays a shrunk failure with tracing enabled.
     static Verdict traced(Verdict small) {
         return Simulation.run(
                 Mix.of(small.mix().seed(), EnumSet.complementOf(faults(small))),

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// What many seeds, or one, have come to: for people and for programs.
+/// Formats the result of one seed or of a range of seeds as text or JSON.
 final class SimReport {
     private static final int TRACE_LINES = 40;
 
@@ -17,7 +17,6 @@ final class SimReport {
     private final long base;
     private final long startNanos;
 
-    /// @param base the first seed
     SimReport(SeedRun run, long base, long startNanos) {
         this.run = run;
         this.base = base;
@@ -28,7 +27,7 @@ final class SimReport {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    /// So far.
+    /// Returns a one-line summary of the progress so far.
     String line() {
         double seconds = seconds();
         return String.format(
@@ -51,7 +50,7 @@ final class SimReport {
                 run.failedSeeds().isEmpty() ? "" : ", failed: " + run.failedSeeds());
     }
 
-    /// @param failure what is left of a failing seed when all that it does not need is left out
+    /// @param failure the shrunk result of the first failed seed, if there is one
     String text(Optional<Verdict> failure) {
         var text = new StringBuilder(line()).append('\n');
         text.append("seeds: %s to %s%n".formatted(base, run.lastSeed()));
@@ -67,7 +66,7 @@ final class SimReport {
         var lines = SimCommand.traced(small).trace().lines().toList();
         text.append("chaos: FAILED  ").append(small.failure()).append('\n');
         text.append(small.mix()).append('\n');
-        text.append("what happened last:\n");
+        text.append("last events:\n");
         lines.stream()
                 .skip(Math.max(0, lines.size() - TRACE_LINES))
                 .forEach(line -> text.append("  ").append(line).append('\n'));
@@ -105,7 +104,7 @@ final class SimReport {
                 .formatted(small.mix().seed(), escaped(small.failure()), replayOf(small));
     }
 
-    /// One seed, as it was replayed.
+    /// Formats the result of a replayed seed.
     static String text(Verdict verdict) {
         return String.format(
                 Locale.ROOT,
@@ -154,7 +153,7 @@ final class SimReport {
         return text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
-    /// The command that shows the failure again, with as few faults as it needs.
+    /// Returns the command that replays the shrunk failure.
     private static String replayOf(Verdict small) {
         var drawn = Mix.of(small.mix().seed(), EnumSet.noneOf(Fault.class)).faults();
         var dropped =

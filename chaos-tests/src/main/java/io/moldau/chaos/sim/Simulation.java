@@ -27,21 +27,23 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One seed from its beginning to its verdict: first faults and safety, then none and liveness.
+/// Runs one seed in two phases. The first injects faults and checks safety; the second stops the
+/// faults and checks liveness.
 public final class Simulation {
-    /// A log that its disk refused several times is tried again after a minute at most.
+    /// The time allowed for recovery. It covers the backoff for reopening a log after repeated disk
+    /// errors, which is at most one minute.
     private static final long HEAL_MS = 150_000;
 
     private static final long STEP_MS = 250;
     private static final int FRAMES = 6;
 
-    /// The invariant that this thread's seed has broken. What is thrown may be swallowed on the
-    /// way.
+    /// The production invariant that this thread's seed has violated. It is recorded here because
+    /// the error may be swallowed before it reaches [#run].
     private static final ThreadLocal<InvariantError> BROKEN = new ThreadLocal<>();
 
     static {
         Invariant.whenBroken(BROKEN::set);
-        // What is news to an operator is daily bread here.
+        // The failures that these loggers report are routine in a simulation.
         for (var quiet :
                 List.of(
                         "log",
@@ -88,8 +90,9 @@ public final class Simulation {
         }
     }
 
-    /// Runs one seed. Never throws: what goes wrong is in the verdict, and be it memory.
-    @SuppressWarnings("CatchingUnchecked") // Whatever it is, the seed has found it.
+    /// Runs one seed. Any exception or error after the setup, including `OutOfMemoryError`, is
+    /// reported in the result.
+    @SuppressWarnings("CatchingUnchecked") // Any throwable is a failure of the seed.
     public static Verdict run(Mix mix, Rules rules, boolean tracing) {
         BROKEN.remove();
         var simulation = new Simulation(mix, rules, tracing);
@@ -149,7 +152,7 @@ public final class Simulation {
             unfinished = unfinished == null ? groups.unfinished() : unfinished;
         }
         if (unfinished != null) {
-            throw new Violation("does not recover: " + unfinished);
+            throw new Violation("cluster did not recover: " + unfinished);
         }
         for (int number = 0; number < cluster.mix().logs(); number++) {
             cluster.oracle().checkOnce(number);
@@ -163,7 +166,8 @@ public final class Simulation {
         }
     }
 
-    /// What is still to come until all is well; `null` when it is.
+    /// Describes the first liveness condition that is not met yet, or returns null if the cluster
+    /// has recovered.
     private @Nullable String unfinished() {
         for (int number = 0; number < cluster.mix().logs(); number++) {
             var unfinished = unfinished(number);
@@ -173,12 +177,12 @@ public final class Simulation {
         }
         for (int id = 0; id < producers.size(); id++) {
             if (!producers.get(id).isDone()) {
-                return "producer %s waits".formatted(id);
+                return "producer %s is waiting for an acknowledgement".formatted(id);
             }
         }
         for (int id = 0; id < transactors.size(); id++) {
             if (!transactors.get(id).isDone()) {
-                return "transactor %s waits".formatted(id);
+                return "transactional producer %s has not finished".formatted(id);
             }
         }
         var unmarked = transactors.isEmpty() ? null : transactions.unfinished();
@@ -201,37 +205,38 @@ public final class Simulation {
         }
         if (partition.reassigning()
                 || !new HashSet<>(partition.isr()).equals(new HashSet<>(partition.replicas()))) {
-            return "not all in sync: " + partition;
+            return "not all replicas are in the ISR: " + partition;
         }
         var leader = cluster.node(partition.leader()).replica(number);
         if (leader.ledEpoch() != partition.leaderEpoch()
                 || leader.highWatermark() != leader.logEndOffset()) {
-            return "node %s does not lead: %s".formatted(partition.leader(), partition);
+            return "node %s is not an active leader with a fully committed log: %s".formatted(partition.leader(), partition);
         }
         for (int id : partition.replicas()) {
             if (!cluster.node(id).isAlive() || !cluster.node(id).replica(number).isOfToday()) {
-                return "node %s is away".formatted(id);
+                return "node %s is down or does not have the current topic".formatted(id);
             }
             if (cluster.node(id).replica(number).isAway()) {
-                return "node %s cannot use its disk".formatted(id);
+                return "the replica on node %s is offline".formatted(id);
             }
         }
         for (int id : partition.replicas()) {
             if (cluster.mix().has(Fault.BIT_ROT) && isRotten(cluster.node(id).replica(number))) {
-                return "node %s may have to mend what has rotted".formatted(id);
+                return "node %s may have corruption to repair".formatted(id);
             }
         }
         for (int id : partition.replicas()) {
             var difference = difference(cluster.node(id).replica(number), leader);
             if (difference != null) {
-                return "node %s has not what node %s has: %s"
+                return "the replica on node %s differs from leader %s: %s"
                         .formatted(id, partition.leader(), difference);
             }
         }
         return null;
     }
 
-    /// Only what is durable is scrubbed.
+    /// Returns true if the replica is corrupt or cannot be scrubbed yet. The log is flushed first,
+    /// because a scrub reads only durable data.
     private boolean isRotten(ReplicaView replica) {
         var broker = cluster.node(replica.nodeId()).broker();
         if (!broker.flush(replica.partition()) || broker.scrub(replica.partition())) {
@@ -241,18 +246,18 @@ public final class Simulation {
         return false;
     }
 
-    /// What the replica has otherwise than its leader; null when nothing.
+    /// Describes how the replica differs from its leader, or returns null if they are equal.
     private static @Nullable String difference(ReplicaView replica, ReplicaView leader) {
         if (replica.logEndOffset() != leader.logEndOffset()
                 || replica.highWatermark() != leader.highWatermark()
                 || replica.logStartOffset() < leader.logStartOffset()) {
-            return "%s, and not %s".formatted(bounds(replica), bounds(leader));
+            return "found %s, expected %s".formatted(bounds(replica), bounds(leader));
         }
         for (long at = replica.logStartOffset(); at < replica.logEndOffset(); at++) {
             if (replica.record(at) != leader.record(at) || replica.epoch(at) != leader.epoch(at)) {
                 return String.format(
                         Locale.ROOT,
-                        "at %s record %x of epoch %s, and not %x of epoch %s",
+                        "offset %s has record %x of epoch %s, expected %x of epoch %s",
                         at,
                         replica.record(at),
                         replica.epoch(at),
@@ -264,7 +269,7 @@ public final class Simulation {
     }
 
     private static String bounds(ReplicaView replica) {
-        return "%s to %s, committed to %s"
+        return "offsets %s to %s with high watermark %s"
                 .formatted(
                         replica.logStartOffset(), replica.logEndOffset(), replica.highWatermark());
     }

@@ -2,7 +2,7 @@ package io.moldau.chaos.sim;
 
 import io.moldau.chaos.sim.world.Mix;
 
-/// What some seeds have beside replicas, producers and readers.
+/// A workload that only some scenarios have, in addition to producers and standalone consumers.
 public enum Subject {
     GROUPS,
     TRANSACTIONS;

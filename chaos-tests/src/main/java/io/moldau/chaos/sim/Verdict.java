@@ -5,14 +5,14 @@ import io.moldau.chaos.sim.world.Mix;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What came of one seed.
+/// The result of one seed.
 ///
-/// @param failure `null` if all promises were kept
-/// @param traceHash the same for the same seed on the same commit
-/// @param acknowledgedCommits how often a group's member was told that its offsets are committed
-/// @param takeovers how often a node began to coordinate a group
-/// @param struck how often each fault has struck
-/// @param trace what happened, line by line; empty unless asked for
+/// @param failure the violation message, or null if no invariant was violated
+/// @param traceHash a hash of all events, which is identical for the same seed on the same commit
+/// @param acknowledgedCommits the number of acknowledged offset commits
+/// @param takeovers how many times a node became the coordinator of a group
+/// @param struck how many times each fault was injected
+/// @param trace one line per event; empty unless tracing is enabled
 public record Verdict(
         Mix mix,
         @Nullable String failure,

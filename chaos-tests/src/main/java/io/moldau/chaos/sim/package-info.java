@@ -1,15 +1,16 @@
-/// A cluster in one thread and in virtual time, with faults, from a seed.
+/// Deterministic simulation of a cluster with fault injection, on one thread and in virtual time.
 ///
-/// What lives here: one seed from its beginning to its verdict, what goes wrong in it, and many
-/// seeds side by side, and the command. What it may touch: the rooms below, and neither clocks nor
-/// files. Who calls it: `moldau chaos sim`, and tests.
+/// This package runs one seed ([Simulation]), injects its faults ([Nemesis]), runs many seeds in
+/// parallel ([SeedRun]) and implements `moldau chaos sim`. Simulated code must not use the system
+/// clock or real files. The subpackages depend on each other as follows:
 ///
 /// ```
-/// sim → sim.group, sim.client → sim.cluster → sim.judge → sim.disk → sim.world
-///                               sim.cluster → sim.controller → sim.metadata → sim.network → sim.world
+/// sim → sim.group, sim.client → sim.cluster
+/// sim.cluster → sim.invariant → sim.disk → sim.world
+/// sim.cluster → sim.controller → sim.metadata → sim.network → sim.world
 /// ```
 ///
-/// The same seed on the same commit gives the same history.
+/// The same seed on the same commit produces the same history.
 @NullMarked
 package io.moldau.chaos.sim;
 

@@ -2,20 +2,20 @@ package io.moldau.chaos.timeline;
 
 import java.util.List;
 
-/// Who led at a moment, and who was in sync.
+/// The controller, the partition leaders and the ISRs at one point in time.
 ///
-/// @param nanos by the run's clock
-/// @param controllerId -1 when nobody knew
-/// @param partitions those of the workloads' topics
+/// @param nanos the time on the [RunClock]
+/// @param controllerId the controller's node ID, or -1 if it is unknown
+/// @param partitions the partitions of the workload topics
 public record ClusterSample(long nanos, int controllerId, List<PartitionSample> partitions) {
     public ClusterSample {
         partitions = List.copyOf(partitions);
     }
 
-    /// @param name such as `chaos-0-3`
-    /// @param leaderId -1 when it had none
-    /// @param isr node ids
-    /// @param replicas node ids
+    /// @param name the topic partition, such as `chaos-0-3`
+    /// @param leaderId the leader's node ID, or -1 if there is no leader
+    /// @param isr the node IDs of the in-sync replicas
+    /// @param replicas the node IDs of the assigned replicas
     public record PartitionSample(
             String name, int leaderId, List<Integer> isr, List<Integer> replicas) {
         public PartitionSample {

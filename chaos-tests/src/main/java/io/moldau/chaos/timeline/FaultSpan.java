@@ -1,17 +1,18 @@
 package io.moldau.chaos.timeline;
 
-/// One fault, from when it was done until it was undone.
+/// One fault, from its injection until it was reverted.
 ///
-/// @param kind what was done, as the command line names it, such as `kill` or `cut`
-/// @param target whom it hit, such as `node 2`, `nodes 1,3`, `1 -> 2` or `leader of chaos-0-3`
-/// @param beganNanos by the run's clock
-/// @param endedNanos by the run's clock; the same as `beganNanos` where there is nothing to undo
-/// @param said what the one who did it has to say, empty when nothing
+/// @param kind the fault's name on the command line, such as `kill` or `cut`
+/// @param target the affected nodes or link, such as `node 2`, `nodes 1,3`, `1 -> 2` or
+///     `leader of chaos-0-3`
+/// @param beganNanos the time of the injection on the [RunClock]
+/// @param endedNanos the time of the revert; equal to `beganNanos` if there is nothing to revert
+/// @param said details from the fault injector, or an empty string
 public record FaultSpan(String kind, String target, long beganNanos, long endedNanos, String said) {
     public FaultSpan {
         if (endedNanos < beganNanos) {
             throw new IllegalArgumentException(
-                    "%s on %s ends %s ns before it begins"
+                    "fault %s on %s ends %s ns before it starts"
                             .formatted(kind, target, beganNanos - endedNanos));
         }
     }

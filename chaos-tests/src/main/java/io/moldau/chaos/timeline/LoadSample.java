@@ -1,18 +1,19 @@
 package io.moldau.chaos.timeline;
 
-/// What clients got in one second.
+/// The client metrics of one second.
 ///
-/// @param second since the run's beginning
-/// @param sent records handed to a producer
-/// @param acknowledged records whose offset was told in this second
-/// @param failed records that were certainly not kept
-/// @param unknown records of which nobody knows
-/// @param latencyP50Micros from the send to the acknowledgement, of those acknowledged; 0 when none
-/// @param latencyP99Micros the same
-/// @param latencyMaxMicros the same
-/// @param polled records that consumers got
-/// @param lag acknowledged records that the slowest kind of consumer had not got at the second's
-///   end
+/// @param second the seconds since the start of the run
+/// @param sent the records passed to a producer
+/// @param acknowledged the records acknowledged in this second
+/// @param failed the records that were definitely not written
+/// @param unknown the records whose outcome is unknown
+/// @param latencyP50Micros the median time from send to acknowledgement, or 0 if no record was
+///     acknowledged
+/// @param latencyP99Micros the 99th percentile of that time
+/// @param latencyMaxMicros the maximum of that time
+/// @param polled the records that consumers received
+/// @param lag the acknowledged records that the slowest kind of consumer had not received by the
+///     end of the second
 public record LoadSample(
         int second,
         long sent,

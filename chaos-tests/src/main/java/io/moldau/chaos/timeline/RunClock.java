@@ -1,13 +1,13 @@
 package io.moldau.chaos.timeline;
 
-/// The one clock of a run: nanoseconds since its beginning, for the history, the faults and the
-/// samples alike. Never goes back; any thread may ask.
+/// A monotonic clock that measures nanoseconds since the start of a run. The history, the faults
+/// and the samples all use it. Thread-safe.
 public final class RunClock {
     private final long zeroNanos = System.nanoTime();
 
     private RunClock() {}
 
-    /// A clock that begins now.
+    /// Returns a clock that starts now.
     public static RunClock start() {
         return new RunClock();
     }

@@ -1,7 +1,8 @@
-/// What happened in a run beside what clients saw: faults, leaders, load by the second.
+/// Records of a chaos run other than the client history: faults, leadership samples and per-second
+/// load samples, and the clock that they share.
 ///
-/// What lives here: values and the run's one clock. What it may touch: nothing. Who calls it: the
-/// run and the workloads write them, the report reads them.
+/// The harness and the workloads write them, and the report reads them. This package has no
+/// dependencies.
 @NullMarked
 package io.moldau.chaos.timeline;
 

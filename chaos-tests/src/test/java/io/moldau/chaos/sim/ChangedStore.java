@@ -7,7 +7,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 
-/// Production's, but for what a mutant changes.
+/// A metadata store that delegates all calls. Mutants override individual methods.
 class ChangedStore implements MetadataStore {
     final MetadataStore store;
 

@@ -20,21 +20,21 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Bugs of groups of KIP-848, planted around their coordinators: the simulator must find each of
-/// them.
+/// Bugs injected around the coordinator of consumer groups (KIP-848). The simulator must detect
+/// each of them.
 enum ConsumerMutant implements Rules {
-    /// Takes whoever is to let go of a partition for one who has.
+    /// Treats a partition as revoked before its owner has confirmed the revocation.
     GIVES_AWAY_WHAT_IS_STILL_READ(store -> store) {
         @Override
         public Heartbeat report(Heartbeat report) {
             return report.memberEpoch() > 0 ? owningNothing(report) : report;
         }
     },
-    /// Tells members what they may read when it has sent it.
+    /// Sends an assignment to a member before it is durable.
     TELLS_BEFORE_IT_IS_SAVED(store -> new HastyStore(store, ChangeConsumerGroup.class)),
-    /// A coordinator that has been succeeded goes on changing the group.
+    /// A deposed coordinator keeps changing the group.
     IS_NOT_FENCED(Unfenced::new),
-    /// Takes whoever commits for a member of the present epoch.
+    /// Treats every commit as coming from a current member in its current epoch.
     ACCEPTS_COMMITS_OF_FENCED_MEMBERS(store -> store) {
         @Override
         public Committer committer(String memberId, int epoch, ConsumerGroupImage saved) {
@@ -45,22 +45,22 @@ enum ConsumerMutant implements Rules {
             return new Committer(member.memberId(), member.epoch());
         }
     },
-    /// Knows of no member that joined elsewhere.
+    /// Does not load the members that joined through another coordinator.
     FORGETS_MEMBERS_AT_A_TAKEOVER(OwnGroups::new),
-    /// Begins in an epoch that the group has left behind.
+    /// Loads an outdated group epoch after a failover.
     LOSES_EPOCHS_AT_A_TAKEOVER(OlderEpochs::new),
-    /// Saves who belongs to the group, and not what they read.
+    /// Persists the members without their assignments.
     FORGETS_OWNERS_AT_A_TAKEOVER(NoPartitions::new),
-    /// Leaves a member out now and then.
+    /// Omits one member from every fifth save.
     FORGETS_A_MEMBER(Forgetful::new),
-    /// Those who left or were put out stay in the metadata.
+    /// Keeps members that have left or were fenced in the metadata.
     KEEPS_THOSE_WHO_ARE_GONE(NoFarewell::new),
-    /// Takes a save for done that never was, now and then.
+    /// Reports every fifth save as successful without submitting it.
     LOSES_A_SAVE(Careless::new),
-    /// Sends the save before the last one again, out of turn.
+    /// Resubmits the previous save after the current one.
     REPEATS_AN_OLD_SAVE(Repeating::new);
 
-    /// What stands between a coordinator and the metadata in its stead.
+    /// Wraps the metadata store that the coordinator uses.
     @Immutable
     private interface Change {
         MetadataStore of(MetadataStore store);
@@ -68,9 +68,7 @@ enum ConsumerMutant implements Rules {
 
     private final Change change;
 
-    ConsumerMutant(Change change) {
-        this.change = change;
-    }
+    ConsumerMutant(Change wrapper) { this.change = wrapper; }
 
     @Override
     public MetadataStore groupStore(MetadataStore store) {
@@ -165,7 +163,7 @@ enum ConsumerMutant implements Rules {
         }
     }
 
-    /// Saves something else than it is told.
+    /// A store that modifies each save before submitting it.
     private abstract static class ChangedSaves extends ChangedStore {
         private int saves;
 
@@ -173,7 +171,7 @@ enum ConsumerMutant implements Rules {
             super(store);
         }
 
-        /// @param number counts from 1
+        /// @param number the number of the save, starting at 1
         abstract List<Member> changed(List<Member> members, int number);
 
         List<String> removed(List<String> ids) {

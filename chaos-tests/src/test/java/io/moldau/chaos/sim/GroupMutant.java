@@ -22,25 +22,26 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 
-/// Bugs of coordinators, planted between them and the metadata: the simulator must find each of
+/// Bugs injected between the group coordinator and the metadata. The simulator must detect each of
 /// them.
 enum GroupMutant implements Rules {
-    /// Reads offsets without asking whether they are the newest: a node that was paused while
-    /// another took over tells what was committed before.
+    /// Reads offsets without a read barrier. A node that was paused during a failover returns stale
+    /// offsets.
     READS_WITHOUT_A_BARRIER(NoBarrier::new),
-    /// Commits and saves in nobody's name: a coordinator that has been succeeded changes the group.
+    /// Commits and saves without a coordinator epoch, so that a deposed coordinator can change the
+    /// group.
     IS_NOT_FENCED(Unfenced::new),
-    /// Knows of no commit but its own.
+    /// Does not load the offsets that were committed through another coordinator.
     FORGETS_COMMITS_AT_A_TAKEOVER(OwnCommits::new),
-    /// Knows of no member that joined elsewhere.
+    /// Does not load the members that joined through another coordinator.
     FORGETS_MEMBERS_AT_A_TAKEOVER(OwnMembers::new),
-    /// Takes over with an older generation than the last one: it has not replayed all.
+    /// Loads an outdated generation, as if it had not replayed the whole log.
     TAKES_OVER_BEFORE_THE_STATE_IS_WHOLE(OlderGroups::new),
-    /// Answers a commit when it has sent it.
+    /// Acknowledges a commit before it is durable.
     ANSWERS_COMMITS_BEFORE_THEY_ARE_DURABLE(store -> new HastyStore(store, CommitOffsets.class)),
-    /// Tells members what they own when it has sent it.
+    /// Sends assignments to the members before they are durable.
     ASSIGNS_BEFORE_IT_IS_DURABLE(store -> new HastyStore(store, SaveGroup.class)),
-    /// Takes whoever commits for a member of the present generation.
+    /// Treats every commit as coming from a member of the current generation.
     ACCEPTS_COMMITS_OF_OLD_GENERATIONS(store -> store) {
         @Override
         public Committer committer(String memberId, int generation, GroupImage saved) {
@@ -49,10 +50,10 @@ enum GroupMutant implements Rules {
                     : new Committer(saved.members().getFirst().memberId(), saved.generation());
         }
     },
-    /// Deletes what a group has committed though it has members: KAFKA-13636.
+    /// Deletes the offsets of a group that still has members (KAFKA-13636).
     FORGETS_THAT_A_GROUP_HAS_MEMBERS(Forgetful::new);
 
-    /// What stands between a coordinator and the metadata in its stead.
+    /// Wraps the metadata store that the coordinator uses.
     @Immutable
     private interface Change {
         MetadataStore of(MetadataStore store);
@@ -199,7 +200,7 @@ enum GroupMutant implements Rules {
         }
     }
 
-    /// At every tenth command.
+    /// Deletes the offsets before every tenth commit.
     private static final class Forgetful extends ChangedStore {
         private int commands;
 

@@ -6,7 +6,7 @@ import io.moldau.metadata.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Says that commands of one kind are durable when they have been sent.
+/// A store that reports commands of one type as committed as soon as they are submitted.
 final class HastyStore extends ChangedStore {
     private final Class<? extends MetadataCommand> kind;
 

@@ -17,9 +17,9 @@ import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 
-/// Bugs of groups that move from one protocol to the other: the simulator must find each of them.
+/// Bugs in the migration of a group between protocols. The simulator must detect each of them.
 enum MigrationMutant implements Rules {
-    /// Takes a member that reads on while it joins for one that has stopped.
+    /// Ignores the owned partitions of a cooperative member that keeps consuming while it joins.
     GIVES_AWAY_WHAT_IS_READ_DURING_A_JOIN {
         @Override
         public Join join(Join join) {
@@ -39,7 +39,7 @@ enum MigrationMutant implements Rules {
                     join.reason());
         }
     },
-    /// Takes members along and not what they read.
+    /// Migrates the members without their assignments.
     FORGETS_WHAT_ITS_MEMBERS_READ {
         @Override
         public MetadataStore groupStore(MetadataStore store) {

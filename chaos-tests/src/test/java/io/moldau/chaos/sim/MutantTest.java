@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A checker that has never caught a bug proves nothing.
+/// Verifies that the simulation detects each injected bug within a limited number of seeds.
 class MutantTest {
     private static final int BUDGET = Integer.getInteger("moldau.mutant.seeds", 2000);
 
@@ -45,7 +45,8 @@ class MutantTest {
         isFound(mutant, Subject.TRANSACTIONS::isIn);
     }
 
-    /// @param mayShow seeds that cannot are counted, and not run
+    /// @param mayShow selects the scenarios that can expose the bug; other seeds are skipped, but
+    ///     count toward the budget
     private static void isFound(Rules mutant, Predicate<Mix> mayShow) {
         for (int seed = 1; seed <= BUDGET; seed++) {
             var mix = Mix.of(seed, EnumSet.noneOf(Fault.class));
@@ -58,6 +59,6 @@ class MutantTest {
                 return;
             }
         }
-        assertThat(BUDGET).as("seeds without a failure of %s", mutant).isZero();
+        assertThat(BUDGET).as("number of seeds that did not detect %s", mutant).isZero();
     }
 }

@@ -7,7 +7,7 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/// `moldau chaos sim` as its users meet it.
+/// Tests the options, output and exit status of `moldau chaos sim`.
 class SimCommandTest {
     private record Run(int exitCode, String out, String err) {}
 

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Production's cores keep their promises, and the simulation is worth its name.
+/// Checks that the production code violates no invariant in the simulation, and that the simulation
+/// is deterministic and exercises its workloads.
 class SimulationTest {
     private static final long FROM = Long.getLong("moldau.sim.from", 1_000_000);
     private static final long SEEDS = Long.getLong("moldau.sim.seeds", 2500);
@@ -38,7 +39,7 @@ class SimulationTest {
         assertThat(run.takeovers()).isGreaterThan(run.seedsWith(Subject.GROUPS));
     }
 
-    /// Each had found a mistake, of Moldau's or of the judge's.
+    /// Each of these seeds once exposed a bug in the broker or in a checker.
     @ParameterizedTest
     @ValueSource(
             longs = {
@@ -97,7 +98,7 @@ class SimulationTest {
         assertThat(verdict.failure()).contains("InvariantError: term fell to 3 at ");
     }
 
-    /// What is left when a fault is dropped must still be the same failure's cause.
+    /// The seed must still fail with the remaining faults.
     @Test
     void shrinksAFailureToTheFaultsThatItNeeds() {
         var mutant = Mutant.COMMITS_BELOW_MIN_ISR;

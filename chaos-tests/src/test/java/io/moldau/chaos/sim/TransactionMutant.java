@@ -19,34 +19,36 @@ import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/// Bugs of transactions, planted where a node brings what producers ask for before the quorum, and
-/// where it keeps what was aborted.
+/// Bugs injected into a node's submission of transaction commands, and into its index of aborted
+/// transactions. The simulator must detect each of them.
 public enum TransactionMutant implements Rules {
-    /// Answers a commit before anybody has decided it.
+    /// Acknowledges a transaction commit before the quorum has committed the command.
     TELLS_OF_COMMITS_TOO_EARLY(TransactionMutant::early),
-    /// Ends a transaction by its producer's name, whichever it is that is open: KIP-890.
+    /// Ends whichever transaction is open for the transactional ID, regardless of the producer
+    /// epoch (KIP-890).
     ENDS_WHAT_IS_OPEN(TransactionMutant::anyEpoch),
-    /// Leaves a producer in its epoch, though its client takes each for another: KAFKA-17754.
+    /// Does not bump the producer epoch at the end of a transaction, although the client relies on
+    /// it (KAFKA-17754).
     KEEPS_THE_EPOCH(TransactionMutant::sameEpoch),
-    /// Gives a name to the next producer with what the last one left open.
+    /// Initializes a new producer without aborting the previous producer's open transaction.
     INHERITS_WHAT_IS_OPEN(TransactionMutant::heir),
-    /// Tells a producer whose commit came too late that it was in time.
+    /// Reports success for the `EndTxn` request of a fenced producer.
     FORGIVES_THE_FENCED(TransactionMutant::forgiving),
-    /// Takes markers for written as soon as they are due.
+    /// Confirms transaction markers without writing them.
     FORGETS_MARKERS(TransactionMutant::withoutMarkers),
-    /// Commits what its producer wanted to give up, when it asks a second time.
+    /// Turns some aborts into commits.
     COMMITS_WHAT_IS_GIVEN_UP(TransactionMutant::commitsAll),
-    /// Commits offsets when they are sent, and not when their transaction is.
+    /// Commits offsets when they are sent, instead of when their transaction commits.
     SHOWS_OFFSETS_TOO_EARLY(TransactionMutant::offsetsAtOnce),
-    /// Takes offsets, and does not keep them with the transaction.
+    /// Acknowledges offsets without adding them to the transaction.
     FORGETS_OFFSETS(TransactionMutant::withoutOffsets),
-    /// Commits the offsets of a transaction that is given up.
+    /// Commits the offsets of an aborted transaction.
     MOVES_OFFSETS_ALL_THE_SAME(TransactionMutant::offsetsOfTheAborted),
-    /// Counts a marker that is not reported yet for the producer's next transaction as well.
+    /// Counts an unconfirmed marker for the producer's next transaction as well.
     MARKS_THE_WRONG_EPOCH(TransactionMutant::nextEpochToo),
-    /// Forgets to mark a partition that another leader has taken over.
+    /// Skips the marker of a partition whose leader has changed.
     FORGETS_A_PARTITION_AT_A_TAKEOVER(TransactionMutant::withoutTakenOver),
-    /// Comes back without the ranges that were aborted.
+    /// Loses the aborted transaction indexes at each restart.
     LOSES_WHAT_WAS_ABORTED(MetadataStore::submit) {
         @Override
         public void beforeRecovery(SimDisk disk, Path root) {
@@ -57,7 +59,8 @@ public enum TransactionMutant implements Rules {
             }
         }
     },
-    /// Tells offsets as its node knows them, whatever was answered elsewhere.
+    /// Fetches offsets without a read barrier, and so misses commits that another node has
+    /// acknowledged.
     TELLS_OLD_OFFSETS(MetadataStore::submit) {
         @Override
         public MetadataStore transactionStore(MetadataStore store) {

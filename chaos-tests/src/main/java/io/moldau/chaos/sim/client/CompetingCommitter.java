@@ -40,13 +40,14 @@ public final class CompetingCommitter {
         stopped = true;
     }
 
-    /// Whether the group may be written: the order of its writes is defined from level 5 on.
+    /// Returns whether clients may write the group's offsets. The order of competing writes is
+    /// defined only from feature level 5.
     boolean isActive() {
         return cluster.metadata().newest().featureLevel()
                 >= ClusterImage.ORDERED_TRANSACTIONS_LEVEL;
     }
 
-    /// Returns an offset that no other write has.
+    /// Returns an offset that no other write uses.
     long nextOffset() {
         return ++lastOffset;
     }
@@ -98,7 +99,7 @@ public final class CompetingCommitter {
                 });
     }
 
-    /// Checks in an event of its own, because the caller's future would swallow a violation.
+    /// Runs the check as a separate event, because the caller's future would swallow a violation.
     private void onFound(Found found) {
         cluster.timeline().in(0, () -> checker.onFound(found));
     }

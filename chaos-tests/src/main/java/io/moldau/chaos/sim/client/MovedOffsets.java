@@ -6,8 +6,8 @@ import io.moldau.chaos.sim.cluster.SimTransactions.Found;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Knows which offsets one producer has moved in which transaction. They are to be seen when the
-/// transaction was committed, all at once, and never where it was not.
+/// Checks the offsets that one producer commits in its transactions. They must become visible
+/// atomically if the transaction commits, and never if it aborts.
 final class MovedOffsets {
     private static final long NONE = -1;
 
@@ -26,14 +26,14 @@ final class MovedOffsets {
         return group;
     }
 
-    /// The offset for all partitions that a transaction is about to commit, higher than any before.
+    /// Returns a new, higher offset for the transaction to commit in all partitions.
     long next(int transaction) {
         last++;
         transactions.put(last, transaction);
         return last;
     }
 
-    /// The lowest offset that may be found from now on.
+    /// Returns the lowest offset that a fetch may return from now on.
     long committed() {
         return committed;
     }
@@ -44,27 +44,28 @@ final class MovedOffsets {
         }
     }
 
-    /// @param least what was committed when the question was asked
+    /// @param least the committed offset at the time the request was sent
     void onFound(Found found, long least) {
         long offset = found.offsets().getFirst();
         unless(
                 found.offsets().stream().allMatch(other -> other == offset),
-                "offsets of %s were committed together, and %s are found",
+                "group %s: offsets were committed atomically, but the fetch returned %s",
                 group,
                 found.offsets());
-        unless(offset >= least, "%s is at %s, and %s was committed", group, offset, least);
+        unless(offset >= least, "group %s: the fetch returned offset %s, but %s was already committed", group, offset, least);
         unless(
                 offset == NONE || judge.mayBeCommitted(transactions.get(offset)),
-                "%s is at %s, of a transaction that was never committed",
+                "group %s: the fetch returned offset %s of a transaction that was never committed",
                 group,
                 offset);
     }
 
-    /// While a transaction is open that is to commit others.
+    /// Checks offsets that were fetched while an open transaction has pending offsets for the
+    /// group.
     void onFoundBeforeTheEnd(Found found) {
         unless(
                 found.unstable(),
-                "offsets of %s are told as stable, and a transaction is to commit others",
+                "group %s: offsets are reported as stable, but an open transaction has pending offsets",
                 group);
     }
 }

@@ -25,9 +25,9 @@ import java.util.stream.IntStream;
 /// Checks the offsets of [#GROUP], which all transactional producers and [CompetingCommitter]
 /// write.
 ///
-/// The model is Kafka's: every write has a position in the log, a transactional write counts once
-/// its transaction has committed, and of the writes that count the one with the highest position
-/// gives the value.
+/// The model is Kafka's: every write has a position in the log, a transactional write takes effect
+/// when its transaction commits, and the effective write with the highest position determines the
+/// offset.
 final class OffsetOrderChecker {
     static final String GROUP = "shared";
 

@@ -17,13 +17,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchRequest;
 
-/// Objects to answers that a consumer cannot go on with, or should never get.
+/// Checks that fetch responses are correct and let the consumer make progress.
 ///
-/// - Where a partition has records in an answer, there is a whole batch of them: a reader that gets
-///   a part and nothing else is stuck.
-/// - No limit is exceeded but by the answer's first batch.
-/// - Where there is something to read, the answer has records.
-/// - What is read is committed, and nothing is passed over.
+/// - If a partition returns records, they include a complete batch. A consumer that receives only a
+///   partial batch stalls.
+/// - Only the first batch of a response may exceed a size limit.
+/// - If any partition has readable records, the response contains records.
+/// - Only committed records are returned, and none is skipped.
 final class ReadJudge {
     private final SimCluster cluster;
 
@@ -31,7 +31,7 @@ final class ReadJudge {
         this.cluster = cluster;
     }
 
-    /// @param asked what the session has of each partition by now
+    /// @param asked the current state of each partition in the fetch session
     void onAnswer(
             FetchResponseData answer,
             Limits limits,
@@ -51,7 +51,7 @@ final class ReadJudge {
         }
         if (total == 0 && starving != null) {
             throw new Violation(
-                    "a reader gets nothing, and partition %s is readable to %s"
+                    "the fetch response has no records, but partition %s is readable up to offset %s"
                             .formatted(starving.partitionIndex(), starving.highWatermark()));
         }
     }
@@ -74,23 +74,24 @@ final class ReadJudge {
                         : BatchLayout.sizeBytes(records, 0);
         if (cluster.mix().allowsUncleanElections()
                 || (cluster.mix().has(Fault.BIT_ROT) && !Batches.isWhole(records, 0))) {
-            return; // It may be another one than was read, or its size what has rotted.
+            return; // The batch may have been replaced, or its length may be corrupt.
         }
         if (first > bytes) {
             throw new Violation(
-                    "a reader gets a part of a batch of partition %s and nothing else: %s bytes"
+                    "the fetch response has only a partial batch for partition %s: %s bytes"
                             .formatted(found.partitionIndex(), bytes));
         }
         int room = Math.min(left, limits.partitionBytesMax());
         if (bytes > room && !(isFirst && bytes == first)) {
             throw new Violation(
-                    "a reader gets %s bytes of partition %s, and there is room for %s"
+                    "the fetch response has %s bytes for partition %s, but the limit is %s"
                             .formatted(bytes, found.partitionIndex(), room));
         }
     }
 
-    /// An answer is read from the log's file when it is sent. Only an unclean election takes back
-    /// what readers were shown, and then others' records may be there by that time.
+    /// Returns whether the scenario can put a corrupt batch in a response. Besides bit rot, an
+    /// unclean election can: records are read from the segment file when the response is sent, and
+    /// the log may have been truncated and rewritten by then.
     private boolean mayBeIllegible() {
         return cluster.mix().has(Fault.BIT_ROT) || cluster.mix().allowsUncleanElections();
     }
@@ -101,7 +102,7 @@ final class ReadJudge {
                 : ByteBuffer.allocate(0);
     }
 
-    /// Looks at all records from `position` on. Returns where to go on.
+    /// Checks all records from `position` onwards, and returns the next fetch position.
     long read(PartitionData found, Uuid topic, long position) {
         var records = bytesOf(found);
         long next = position;
@@ -129,28 +130,31 @@ final class ReadJudge {
         return next;
     }
 
-    /// A reader that finds out asks again, until the replica has mended what has rotted.
+    /// Keeps the position, so that the consumer retries until the replica has repaired the
+    /// corruption.
     private long onIllegible(int partition, long position) {
         Violation.unless(
                 mayBeIllegible(),
-                "a reader at %s of partition %s gets an illegible batch",
+                "a fetch at offset %s of partition %s returned a corrupt batch",
                 position,
                 partition);
         return position;
     }
 
-    /// A real reader would go on behind it, and never know what it has missed.
+    /// Checks a gap before the returned batch. A real consumer would skip the missing records
+    /// without noticing.
     private long onGap(int partition, long position, long base) {
         Violation.unless(
                 cluster.mix().allowsUncleanElections(),
-                "a reader at %s of partition %s gets a batch from %s on",
+                "a fetch at offset %s of partition %s skipped to offset %s",
                 position,
                 partition,
                 base);
         return position;
     }
 
-    /// Then a reader begins anew, or passes over records.
+    /// Checks an `OFFSET_OUT_OF_RANGE` error, which makes a consumer reset its position and so
+    /// repeat or skip records.
     void onOutOfRange(int partition, Uuid topic, long position) {
         cluster.oracle().onOutOfRange(partition, topic, position);
     }

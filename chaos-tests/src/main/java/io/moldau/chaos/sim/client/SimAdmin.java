@@ -10,19 +10,18 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/// Changes settings for the topic, for the cluster and for single nodes, and knows what must hold
-/// by them.
+/// Changes topic, cluster-wide and per-node configurations, and checks that the nodes apply them.
 public final class SimAdmin {
     private static final String MIN_ISR = SimCluster.MIN_ISR;
     private static final String RETENTION_BYTES = "retention.bytes";
     private static final String RETENTION_MS = "retention.ms";
 
-    /// What a node is started with: nothing goes.
+    /// The default, which disables size-based retention.
     private static final String NO_BYTES = "-1";
 
     private static final String A_WEEK = "604800000";
 
-    /// So old is every record, by any node's clock.
+    /// The minimum age of every record, on any node's clock.
     private static final long ANCIENT_MS = 900_000;
 
     private final SimCluster cluster;
@@ -31,8 +30,9 @@ public final class SimAdmin {
         this.cluster = cluster;
     }
 
-    /// Never below what the seed promises by, but for a single node: for that it means nothing, as
-    /// leaders are elected by what holds for all.
+    /// Changes `min.insync.replicas`. Topic and cluster-wide values never go below the scenario's
+    /// value. A per-node value does, and must have no effect, because leader elections use the
+    /// value that all nodes share.
     public void changeMinIsr(Luck luck) {
         var value = Long.toString(luck.between(cluster.mix().minIsr(), cluster.mix().replicas()));
         switch (luck.below(4)) {
@@ -43,7 +43,8 @@ public final class SimAdmin {
         }
     }
 
-    /// Old records go by what a log holds, or by their age: all of them are old.
+    /// Sets or deletes a size-based or time-based retention limit. About half of the time-based
+    /// limits expire all records.
     public void changeRetention(Luck luck) {
         boolean bySize = luck.chance(0.7);
         var name = bySize ? RETENTION_BYTES : RETENTION_MS;
@@ -77,19 +78,20 @@ public final class SimAdmin {
         return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
     }
 
-    /// Who does not go by the settings yet; null when everybody does.
+    /// Describes a node that has not applied the configuration yet, or returns null if all nodes
+    /// have.
     public @Nullable String unfinished() {
         for (int number = 0; number < cluster.mix().partitions(); number++) {
             var partition = cluster.partition(number);
             int minIsr = cluster.node(partition.leader()).replica(number).minIsr();
             if (!Integer.toString(minIsr).equals(minIsr())) {
-                return "node %s leads partition %s by min.insync.replicas %s, and %s is set"
+                return "node %s leads partition %s with min.insync.replicas %s, but the configured value is %s"
                         .formatted(partition.leader(), number, minIsr, minIsr());
             }
             for (int id : partition.replicas()) {
                 var inForce = cluster.node(id).replica(number).logConfig();
                 if (inForce == null || !isFollowed(id, inForce)) {
-                    return "node %s keeps what it has of partition %s by other settings"
+                    return "node %s has not applied the retention configuration of partition %s"
                             .formatted(id, number);
                 }
             }

@@ -12,8 +12,8 @@ import io.moldau.log.AppendResult;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A client that sends one record after the other, and each again until it is acknowledged. Some do
-/// not care and send with `acks=1`.
+/// A producer that sends one batch at a time and retries it until it is acknowledged. Some
+/// instances use `acks=1` instead, and never retry.
 public final class SimProducer {
     private static final long TIMEOUT_MS = 300;
     private static final int REFUSED = -1;
@@ -28,7 +28,7 @@ public final class SimProducer {
     private int epoch;
     private long sequence = 1;
 
-    /// Records of the last batch.
+    /// The number of records in the last batch.
     private int sent;
 
     private int attempt;
@@ -101,7 +101,7 @@ public final class SimProducer {
                 });
     }
 
-    /// Negative where it was refused.
+    /// Returns the base offset, or a negative code if the batch was rejected.
     private static long offsetOf(AppendJob.Item item) {
         return switch (item.result()) {
             case null -> REFUSED;
@@ -130,14 +130,15 @@ public final class SimProducer {
                         });
     }
 
-    /// A leader that is none any more may not know the last record. One that is has lost it, or
-    /// forgotten who sent it: then the producer takes a new epoch, as clients do.
+    /// Handles `OUT_OF_ORDER_SEQUENCE_NUMBER`. A deposed leader may lack the last batch. The
+    /// current leader has lost either the batch or the producer's state, so the producer bumps its
+    /// epoch, as Kafka's clients do.
     private void onOutOfOrder(SimNode node) {
         int ledEpoch = node.isAlive() ? node.replica(partition).ledEpoch() : REFUSED;
         if (ledEpoch == cluster.partition(partition).leaderEpoch()) {
             if (!cluster.mix().forgetsProducers()) {
                 throw new Violation(
-                        "node %s does not know what producer %s sent before %s"
+                        "node %s has lost the state of producer %s before sequence %s"
                                 .formatted(node.id(), id, sequence));
             }
             epoch++;
@@ -148,7 +149,7 @@ public final class SimProducer {
         cluster.timeline().in(luck.between(5, 40), () -> retry(number));
     }
 
-    /// An answer to an earlier attempt is one as well.
+    /// Handles an acknowledgement, which may belong to an earlier attempt.
     private void acknowledged(Uuid topic, long record, int number, long offset) {
         for (int i = 0; i < Batches.countFrom(record); i++) {
             cluster.oracle().onAcknowledged(partition, topic, record + i, offset + i);

@@ -31,9 +31,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
-/// A consumer that reads all partitions of the topic from their beginning, with limits that are
-/// often smaller than a batch; some know their rack and read from followers. Sessions are kept by
-/// Kafka's own client.
+/// A consumer without a group that reads all partitions of the topic from the beginning. Its fetch
+/// size limits are often smaller than a batch. Some instances have a rack and fetch from followers.
+/// Fetch sessions use Kafka's [FetchSessionHandler].
 public final class SimReader {
     private static final short FETCH_VERSION = 17;
     private static final short LIST_OFFSETS_VERSION = 7;
@@ -49,16 +49,16 @@ public final class SimReader {
     private final Map<Integer, FetchSessionHandler> sessions = new HashMap<>();
     private final long[] positions;
 
-    /// By partition: the node to read at, or [#LEADER].
+    /// By partition: the preferred read replica, or [#LEADER].
     private final int[] nearer;
 
     private Uuid topic = Uuid.ZERO_UUID;
     private int turn;
     private int attempt;
 
-    /// One fetch, as far as its answer is judged by it.
+    /// The size limits of one fetch request.
     ///
-    /// @param partitionBytesMax of each partition
+    /// @param partitionBytesMax the limit for each partition
     record Limits(int bytesMax, int partitionBytesMax) {}
 
     public SimReader(int id, SimCluster cluster) {
@@ -73,13 +73,14 @@ public final class SimReader {
         again();
     }
 
-    /// What it has yet to read; null when nothing is left.
+    /// Describes a partition that the consumer has not read to the end, or returns null if there is
+    /// none.
     public @Nullable String unfinished() {
         for (int partition = 0; partition < positions.length; partition++) {
             int leader = cluster.partition(partition).leader();
             long end = leader < 0 ? -1 : cluster.node(leader).replica(partition).highWatermark();
             if (positions[partition] != end || !isOfToday()) {
-                return "reader %s is at %s of %s in partition %s"
+                return "consumer %s is at offset %s, not at the high watermark %s of partition %s"
                         .formatted(id, positions[partition], end, partition);
             }
         }
@@ -103,7 +104,7 @@ public final class SimReader {
                         });
     }
 
-    /// Asks one node for all that it is to give.
+    /// Sends one node a fetch for all partitions that are read from it.
     private void poll() {
         var known = cluster.metadata().newest().topic(Mix.TOPIC);
         if (known == null) {
@@ -199,8 +200,9 @@ public final class SimReader {
                         });
     }
 
-    /// A real disk's rot shows when pages are read from it anew, which is not between a node's look
-    /// at them and its answer. An answer to which that happens here counts as lost.
+    /// Serves the fetch, and drops the response if a bit flipped on the node's disk in the
+    /// meantime. On a real disk, bit rot appears only when pages are read again, and not between
+    /// the node's validation of them and its response.
     private static void serve(
             SimNode node, FetchRequestData request, Consumer<FetchResponseData> reply) {
         int flips = node.disk().flips();
@@ -276,7 +278,7 @@ public final class SimReader {
                         position,
                         error.code(),
                         () ->
-                                "reader %s at %s in %s: %s, %s bytes"
+                                "consumer %s fetches offset %s of partition %s: %s, %s bytes"
                                         .formatted(
                                                 id,
                                                 position,
@@ -297,13 +299,13 @@ public final class SimReader {
             }
             case UNKNOWN_SERVER_ERROR ->
                     throw new Violation(
-                            "a reader of partition %s meets a bug".formatted(partition));
+                            "a fetch from partition %s failed with UNKNOWN_SERVER_ERROR".formatted(partition));
             default -> nearer[partition] = LEADER;
         }
     }
 
-    /// As `auto.offset.reset=earliest` has it. Where the answer is lost, the next fetch says the
-    /// same again.
+    /// Resets the position as `auto.offset.reset=earliest` does. If the response is lost, the next
+    /// fetch is out of range again and repeats the reset.
     private void beginAnew(int partition) {
         int leader = cluster.partition(partition).leader();
         if (leader < 0) {

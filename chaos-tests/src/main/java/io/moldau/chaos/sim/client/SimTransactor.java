@@ -20,16 +20,19 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// A transactional producer: a few batches for different partitions, then all of them or none. Each
-/// request is sent again until it is answered. Now and then it crashes, and its successor comes
-/// with the same name while what it has sent is still on its way. One that has a short time-out
-/// sometimes abandons its transaction, and continues only when the cluster has aborted it.
+/// A transactional producer that sends a few batches to different partitions and then commits or
+/// aborts. It retries each request until it receives a response.
+///
+/// It sometimes crashes and restarts with the same transactional ID while its requests are still in
+/// flight. An instance with a short transaction timeout sometimes abandons its transaction, and
+/// continues only after the cluster has aborted it.
 public final class SimTransactor {
     private static final int TIMEOUT_MS = 300;
     private static final int BATCHES_MAX = 4;
     private static final int DEFAULT_TRANSACTION_TIMEOUT_MS = 60_000;
 
-    /// After these another producer has the name, or this one has lost its place.
+    /// Errors after which the producer must initialize again, because it was fenced or its state is
+    /// invalid.
     private static final Set<Errors> FATAL =
             EnumSet.of(
                     Errors.INVALID_PRODUCER_EPOCH,
@@ -125,7 +128,7 @@ public final class SimTransactor {
         later(this::send);
     }
 
-    /// Looks where the group is now.
+    /// Fetches and checks the group's committed offsets.
     private void find(Consumer<SimTransactions.Found> then) {
         long least = offsets.committed();
         this.<SimTransactions.Found>ask(
@@ -169,7 +172,8 @@ public final class SimTransactor {
         }
     }
 
-    /// False once its own first request has come a second time, and aborted what it had begun.
+    /// Returns false if a duplicate of this producer's `InitProducerId` request has bumped the
+    /// epoch and aborted its transaction.
     private boolean isItsOwn() {
         var known = cluster.metadata().newest().transactions().get(name);
         return known != null && known.producer().equals(producer);
@@ -197,13 +201,13 @@ public final class SimTransactor {
             return;
         }
         if (luck.chance(0.05)) {
-            judge.gaveUp(transaction); // It has crashed, and never asked for the end.
+            judge.gaveUp(transaction); // Simulates a crash before EndTxn.
             begin();
             return;
         }
         var shortLived = cluster.metadata().newest().topic(Mix.SHORT_LIVED_TOPIC);
         if (shortLived != null && luck.chance(shortLivedShare)) {
-            // Always the transaction's first batch there: another one is taken for a retry.
+            // Always sequence 0, so the broker treats any further batch as a retry.
             append(new PartitionId(shortLived.id(), 0), Records.of(200 + id, 0, 1, true), 0);
         } else {
             int partition = luck.below(sequences.length);
@@ -228,7 +232,8 @@ public final class SimTransactor {
         return first;
     }
 
-    /// At feature level 4 the last batch may reach a leader of the previous release.
+    /// Abandons the transaction. At feature level 4, a last batch may reach a leader that runs the
+    /// previous release.
     private void abandon() {
         judge.gaveUp(transaction);
         int partition = luck.below(sequences.length);
@@ -346,7 +351,7 @@ public final class SimTransactor {
         }
     }
 
-    /// Any node may be asked, and is again until one answers.
+    /// Sends a request to a random node. The callback receives null if the request times out.
     private <T> void ask(
             BiConsumer<SimTransactions, Consumer<@Nullable T>> request,
             Consumer<@Nullable T> answer) {

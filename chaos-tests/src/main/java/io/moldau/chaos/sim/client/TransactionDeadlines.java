@@ -17,9 +17,9 @@ import java.util.stream.IntStream;
 ///
 /// - A transaction is open in the metadata when one of its batches is acknowledged.
 /// - Exactly one node lists an open transaction, once the nodes have applied the metadata log.
-/// - A transaction ends, in the metadata and in every leader's log, within its time-out plus
-///   [#GRACE_MS]. The time counts from when the cluster was last unavailable, and the difference
-///   between the nodes' clocks is added.
+/// - A transaction ends, in the metadata and in every leader's log, within its timeout plus
+///   [#GRACE_MS] plus the clock skew between the nodes. The time is measured from when the cluster
+///   was last unavailable.
 public final class TransactionDeadlines {
     private static final long GRACE_MS = 3_000;
     private static final long CHECK_INTERVAL_MS = 100;
@@ -40,7 +40,7 @@ public final class TransactionDeadlines {
         }
     }
 
-    /// No more faults are injected.
+    /// Called when fault injection has stopped.
     public void onHealed() {
         healed = true;
     }
@@ -63,7 +63,8 @@ public final class TransactionDeadlines {
                 partition);
     }
 
-    /// Whether the transaction is known to be open neither in the metadata nor in a leader's log.
+    /// Returns true if the cluster is available and the transaction is open neither in the metadata
+    /// nor in a leader's log.
     boolean hasEnded(ProducerEpoch producer) {
         return isAvailable() && !openTransactions().contains(producer);
     }
@@ -81,7 +82,7 @@ public final class TransactionDeadlines {
             int timeoutMs = timeoutsMsByProducerId.get(producer.producerId());
             unless(
                     nowMs - sinceMs <= timeoutMs + GRACE_MS + clockSkewMs(),
-                    "the transaction of %s has a time-out of %s ms and is still open after %s ms",
+                    "the transaction of %s has a timeout of %s ms and is still open after %s ms",
                     producer,
                     timeoutMs,
                     nowMs - sinceMs);

@@ -16,15 +16,16 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Knows what was sent in which transaction, and reads in the end as a consumer of committed
-/// records does: of each transaction all must be there, or nothing.
+/// Tracks the records of each transaction. At the end of the run, it reads the logs as a
+/// `read_committed` consumer does, and checks that either all or none of a transaction's records
+/// are visible.
 public final class TransactionJudge {
     private static final int READ_BYTES = 100_000;
 
     private enum End {
-        /// Nobody has asked for it to be committed.
+        /// The producer has not requested a commit.
         NEVER_ASKED,
-        /// It may have been committed.
+        /// The producer has requested a commit, and the outcome is unknown.
         IN_DOUBT,
         COMMITTED,
         ABORTED
@@ -40,7 +41,7 @@ public final class TransactionJudge {
         this.cluster = cluster;
     }
 
-    /// @return the transaction's number
+    /// Registers a new transaction and returns its number.
     int begun() {
         ends.add(End.NEVER_ASKED);
         return ends.size() - 1;
@@ -67,11 +68,11 @@ public final class TransactionJudge {
         return end == End.IN_DOUBT || end == End.COMMITTED;
     }
 
-    /// What is still to come until every transaction has its markers; null when nothing is.
+    /// Describes a transaction that is open or lacks markers, or returns null if there is none.
     public @Nullable String unfinished() {
         var transactions = cluster.metadata().newest().transactions();
         if (!transactions.decided().isEmpty()) {
-            return "markers are missing: " + transactions.decided().iterator().next();
+            return "transaction markers are missing: " + transactions.decided().iterator().next();
         }
         for (int partition = 0; partition < cluster.mix().partitions(); partition++) {
             var log = logOf(partition);
@@ -86,7 +87,7 @@ public final class TransactionJudge {
         return cluster.node(cluster.partition(partition).leader()).replica(partition).log();
     }
 
-    /// When all is well again.
+    /// Checks all transactions. Must be called after the cluster has recovered.
     public void judge() {
         var visible = new ArrayList<Set<Long>>();
         for (int partition = 0; partition < cluster.mix().partitions(); partition++) {
@@ -102,20 +103,21 @@ public final class TransactionJudge {
             var end = ends.get(transaction);
             if (end == End.COMMITTED && someMissing.contains(transaction)) {
                 throw new Violation(
-                        "transaction %s was committed, and not all of it is there"
+                        "transaction %s was committed, but some of its records are missing"
                                 .formatted(transaction));
             }
             if ((end == End.ABORTED || end == End.NEVER_ASKED) && someThere.contains(transaction)) {
                 throw new Violation(
-                        "transaction %s was never committed, and is read".formatted(transaction));
+                        "transaction %s was never committed, but its records are visible".formatted(transaction));
             }
             if (someThere.contains(transaction) && someMissing.contains(transaction)) {
-                throw new Violation("transaction %s is torn".formatted(transaction));
+                throw new Violation("transaction %s is only partially visible".formatted(transaction));
             }
         }
     }
 
-    /// As consumers do: what the broker names as aborted is left out, up to its marker.
+    /// Returns the visible records. Like a consumer, it skips the batches of each transaction that
+    /// the broker lists as aborted, up to the abort marker.
     private static Set<Long> committedIn(PartitionLog log) {
         var visible = new HashSet<Long>();
         long end = log.lastStableOffset(log.logEndOffset());

@@ -1,7 +1,7 @@
-/// Clients and admins of the simulated cluster.
+/// Simulated clients and the checkers of their responses: producers, transactional producers,
+/// standalone consumers, and an admin client that changes configurations.
 ///
-/// What lives here: producers, consumers with limits and racks, the admin who changes settings, and
-/// the judge of answers to consumers. What it may touch: `sim.cluster` and Kafka's own client.
+/// This package uses `sim.cluster` and classes of Kafka's client library.
 @NullMarked
 package io.moldau.chaos.sim.client;
 

@@ -10,29 +10,30 @@ import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.Outcome;
 import java.util.function.Consumer;
 
-/// What a broker needs of the node that runs it.
+/// The services that a [SimBroker] needs from its node.
 interface BrokerHost extends Peer, Member {
     NodeDisk disk();
 
-    /// Kept across restarts, and lost with the disk.
+    /// Returns the replicas that were assigned to this node. The set survives restarts, and is lost
+    /// with the disk.
     AssignedReplicas assignedReplicas();
 
-    /// Whether syncs take long at the moment.
+    /// Returns whether syncs are currently slow.
     boolean hasSlowDisk();
 
-    /// Negative until this life is registered.
+    /// Returns the node epoch, or a negative value until this incarnation has registered.
     long nodeEpoch();
 
-    /// The metadata that the node has applied.
+    /// Returns the metadata image that the node has applied.
     ClusterImage image();
 
-    /// Committed offsets, of all that it has applied.
+    /// Returns the committed offsets as of the node's applied index.
     CommittedOffsets offsets();
 
-    /// What the judge sees of the node's n-th log.
+    /// Returns the checker's view of the replica with the given log index.
     ReplicaView replica(int partition);
 
-    /// Runs `reply` once this node has applied all that anybody was answered so far; it is given
-    /// `null` if that takes too long.
+    /// A read barrier: calls `reply` once this node has applied every command that has been
+    /// acknowledged so far, or with null on a timeout.
     void catchUp(Consumer<Outcome> reply);
 }

@@ -6,21 +6,21 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataState;
 import java.util.List;
 
-/// The committed offsets as one node has them. What it has applied is carried out when somebody
-/// asks.
+/// One node's view of the committed offsets. Commands are replayed lazily, when the offsets are
+/// read.
 final class NodeOffsets {
     private final SimMetadata metadata;
     private final MetadataState state = new MetadataState();
     private int applied;
 
-    /// @param first what the metadata began with
+    /// @param first the commands that created the initial metadata
     NodeOffsets(SimMetadata metadata, List<MetadataCommand> first) {
         this.metadata = metadata;
         first.forEach(state::apply);
         state.reached(0);
     }
 
-    /// @param index up to which the node has applied what was decided
+    /// @param index the node's applied index in the metadata log
     CommittedOffsets at(int index) {
         for (; applied < index; applied++) {
             state.apply(metadata.command(applied + 1));

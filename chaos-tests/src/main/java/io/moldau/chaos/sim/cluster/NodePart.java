@@ -1,48 +1,49 @@
 package io.moldau.chaos.sim.cluster;
 
-/// Something that runs on a node beside its replicas, in each of its lives.
+/// A component that runs on a node in addition to the broker, and is notified of each incarnation's
+/// lifecycle.
 public interface NodePart {
-    /// The process has started, and is not known to the cluster yet.
+    /// Called when the process has started, before it registers with the cluster.
     void onStart();
 
-    /// This life is in the metadata that the node has applied.
+    /// Called when the node has applied the registration of this incarnation.
     void onRegistered();
 
-    /// The node has applied the metadata up to there.
+    /// Called when the node has applied the metadata log up to `index`.
     void onApplied(int index);
 
-    /// The process is about to end as it should.
+    /// Called before a clean shutdown.
     void onClose();
 
-    /// The process is gone.
+    /// Called when the process has exited.
     void onStop();
 
-    /// Nothing runs here but replicas.
+    /// A component that does nothing.
     NodePart NONE =
             new NodePart() {
                 @Override
                 public void onStart() {
-                    // Nothing to start.
+                    // No-op.
                 }
 
                 @Override
                 public void onRegistered() {
-                    // Nothing waits for it.
+                    // No-op.
                 }
 
                 @Override
                 public void onApplied(int index) {
-                    // Nothing reads it.
+                    // No-op.
                 }
 
                 @Override
                 public void onClose() {
-                    // Nothing to close.
+                    // No-op.
                 }
 
                 @Override
                 public void onStop() {
-                    // Nothing was running.
+                    // No-op.
                 }
             };
 }

@@ -7,8 +7,8 @@ import io.moldau.chaos.sim.world.Timeline;
 import io.moldau.env.Clock;
 import java.util.concurrent.TimeUnit;
 
-/// Runs what is due on shards without threads: after whatever came to the node, and when the next
-/// timer says so. For one life of a node.
+/// Runs the due tasks of shards that have no threads, after each event on the node and whenever a
+/// timer expires. An instance serves one incarnation of a node.
 public final class ShardDriver {
     private final SimProcess node;
     private final Timeline timeline;
@@ -17,7 +17,7 @@ public final class ShardDriver {
     private final Runnable afterwards;
     private long wakeAtMs = Long.MAX_VALUE;
 
-    /// @param afterwards called each time something may have run
+    /// @param afterwards called after each pass over the shards
     public ShardDriver(SimProcess node, Timeline timeline, Shards shards, Runnable afterwards) {
         this.node = node;
         this.timeline = timeline;
@@ -26,7 +26,7 @@ public final class ShardDriver {
         this.afterwards = afterwards;
     }
 
-    /// The node's own clock, for what it runs.
+    /// Returns a clock that reads the node's local time.
     public static Clock clockOf(SimProcess node) {
         return new Clock() {
             @Override
@@ -41,7 +41,7 @@ public final class ShardDriver {
         };
     }
 
-    /// Runs what is due, and comes back when the next timer is.
+    /// Runs the due tasks, and schedules another run for the next timer.
     public void drive() {
         if (!node.lives(life)) {
             return;
@@ -51,7 +51,7 @@ public final class ShardDriver {
             nextNanos = Math.min(nextNanos, shard.runDue());
         }
         if (shards.length > 1) {
-            // A shard may have given the other one something to do.
+            // One shard may have submitted a task to another.
             for (var shard : shards) {
                 nextNanos = Math.min(nextNanos, shard.runDue());
             }

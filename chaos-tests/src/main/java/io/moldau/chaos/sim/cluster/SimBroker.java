@@ -46,8 +46,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What a node's process runs in one of its lives: production's partitions, replicas, streams and
-/// logs, wired as production wires them. Time, threads, disk, network and the quorum are simulated.
+/// One incarnation of a broker: the production partition, replication and log code, wired as in
+/// production. Time, threads, the disk, the network and the metadata quorum are simulated.
 public final class SimBroker implements ClusterAccess {
     private static final int SCRUB_BYTES = 64 * 1024;
     private static final BrokerConfig DEFAULTS = BrokerConfig.load(Sources.of(Map.of()));
@@ -69,8 +69,8 @@ public final class SimBroker implements ClusterAccess {
     private @Nullable Replication replication;
     private @Nullable ServerServiceDefinition streams;
 
-    /// @param image of the metadata that the node starts with
-    /// @throws UncheckedIOException the disk does not let it start
+    /// @param image the metadata image that the node starts with
+    /// @throws UncheckedIOException if a disk error prevents the start
     SimBroker(BrokerHost node, Surroundings around, Luck luck, ClusterImage image) {
         this.node = node;
         this.around = around;
@@ -112,7 +112,7 @@ public final class SimBroker implements ClusterAccess {
         drive();
     }
 
-    /// As this life of the node reaches it.
+    /// This incarnation's access to the metadata quorum.
     private final class Metadata implements MetadataStore {
         @Override
         public ClusterImage image() {
@@ -139,7 +139,8 @@ public final class SimBroker implements ClusterAccess {
         return transactions;
     }
 
-    /// In the node's own time.
+    /// Schedules a task after a delay on the node's local clock, and returns an action that cancels
+    /// it.
     private Runnable after(long delayMs, Runnable task) {
         var waiting = new AtomicReference<@Nullable Runnable>(task);
         Runnable due =
@@ -154,12 +155,13 @@ public final class SimBroker implements ClusterAccess {
         return () -> waiting.set(null);
     }
 
-    /// Completes when the node has applied whatever anybody was told before.
+    /// Returns a future that completes when the node has applied every command that was
+    /// acknowledged before this call.
     private CompletableFuture<?> newest() {
         var reached = new CompletableFuture<Outcome>();
         node.catchUp(seen -> {
             if (seen == null) {
-                reached.completeExceptionally(new IllegalStateException("nobody knows"));
+                reached.completeExceptionally(new IllegalStateException("metadata request timed out; the outcome is unknown"));
             } else {
                 reached.complete(seen);
             }
@@ -181,7 +183,8 @@ public final class SimBroker implements ClusterAccess {
         }
     }
 
-    /// The disk has its bad moments, and goes on while the process is paused.
+    /// Runs a disk operation after a random delay, which is occasionally long. The operation
+    /// proceeds even while the process is paused.
     private void runOnDisk(Runnable task) {
         boolean isBadMoment = luck.chance(node.hasSlowDisk() ? 0.9 : 0.1);
         long ms = isBadMoment ? luck.between(20, node.hasSlowDisk() ? 1500 : 500) : luck.below(8);
@@ -196,7 +199,7 @@ public final class SimBroker implements ClusterAccess {
                         });
     }
 
-    /// Runs what is due now.
+    /// Runs the tasks that are due.
     public void drive() {
         driver.drive();
     }
@@ -211,7 +214,8 @@ public final class SimBroker implements ClusterAccess {
         return kept[number];
     }
 
-    /// The node is known to the cluster, as what it came back as.
+    /// Starts replication. Called once the node has registered, and has thereby reported any
+    /// unclean shutdown.
     void replicate() {
         if (replication == null) {
             replication =
@@ -228,14 +232,14 @@ public final class SimBroker implements ClusterAccess {
         drive();
     }
 
-    // ---- what replication needs of the cluster ----
+    // ---- ClusterAccess ----
 
     @Override
     public void serve(ServerServiceDefinition service) {
         streams = service;
     }
 
-    /// Null while the node does not answer to others.
+    /// Returns the replication service, or null if the node does not serve other nodes yet.
     @Nullable ServerServiceDefinition streams() {
         return streams;
     }
@@ -254,7 +258,7 @@ public final class SimBroker implements ClusterAccess {
                         outcome -> {
                             if (outcome == null) {
                                 decided.completeExceptionally(
-                                        new IllegalStateException("nobody knows"));
+                                        new IllegalStateException("metadata request timed out; the outcome is unknown"));
                             } else {
                                 decided.complete(outcome);
                             }
@@ -273,9 +277,9 @@ public final class SimBroker implements ClusterAccess {
         return world.rules();
     }
 
-    // ---- clients ----
+    // ---- client requests ----
 
-    /// As a produce request does it.
+    /// Appends a batch as the `Produce` handler does.
     public void append(
             int number,
             ByteBuffer batch,
@@ -290,7 +294,7 @@ public final class SimBroker implements ClusterAccess {
         drive();
     }
 
-    /// Has records deleted, as a client may ask for it.
+    /// Deletes records up to a random offset, as a `DeleteRecords` request does.
     public void deleteRecords(int number) {
         var partition = partition(number);
         if (partition != null && partition.replica().leads()) {
@@ -315,7 +319,7 @@ public final class SimBroker implements ClusterAccess {
         }
     }
 
-    // ---- the disk ----
+    // ---- disk ----
 
     void onTick() {
         if (dataDir.look(node.nowMs())) {
@@ -330,7 +334,7 @@ public final class SimBroker implements ClusterAccess {
                             node.id(),
                             0,
                             0,
-                            () -> "node %s writes no checkpoint".formatted(node.id()));
+                            () -> "node %s failed to write a checkpoint".formatted(node.id()));
         }
         if (world.mix().has(Fault.BIT_ROT) && world.mix().scrubs() && luck.chance(0.05)) {
             scrub(luck.below(names.size()));
@@ -349,7 +353,7 @@ public final class SimBroker implements ClusterAccess {
         }
     }
 
-    /// Retention takes records of its own accord.
+    /// Runs log maintenance, and notifies the checker of the records that retention deletes.
     private void maintain() {
         for (int number = 0; number < kept.length; number++) {
             var partition = partition(number);
@@ -369,7 +373,8 @@ public final class SimBroker implements ClusterAccess {
         return log == null ? 0 : log.logStartOffset();
     }
 
-    /// Has all that was written become durable. Returns whether it is.
+    /// Returns true if the log is open and fully flushed. Otherwise starts a flush if the log is
+    /// open, and returns false.
     public boolean flush(int number) {
         var partition = partition(number);
         var log = partition == null ? null : partition.openLog();
@@ -380,7 +385,7 @@ public final class SimBroker implements ClusterAccess {
         return false;
     }
 
-    /// Reads what is durable. Returns whether something is not what was written.
+    /// Scrubs the durable part of the log, and returns true if it found corruption.
     public boolean scrub(int number) {
         var partition = partition(number);
         if (partition == null || partition.openLog() == null) {
@@ -397,7 +402,7 @@ public final class SimBroker implements ClusterAccess {
     private static @Nullable LogDamage damageIn(PartitionLog log) {
         try {
             return firstDamageIn(log);
-        } catch (DamagedLogException noWay) { // Already to where the scrub should begin or end.
+        } catch (DamagedLogException noWay) { // Hit while locating the scrub range.
             return noWay.damage();
         }
     }
@@ -426,7 +431,7 @@ public final class SimBroker implements ClusterAccess {
         return closed != null ? closed : log.beginTailScrub(at);
     }
 
-    /// A bit of what is durable flips.
+    /// Flips a bit in the durable part of the log.
     public void rot(int number) {
         var partition = partition(number);
         var log = partition == null ? null : partition.openLog();
@@ -435,9 +440,9 @@ public final class SimBroker implements ClusterAccess {
         }
     }
 
-    /// The process ends as it should.
+    /// Shuts the broker down cleanly.
     ///
-    /// @throws UncheckedIOException the disk refused
+    /// @throws UncheckedIOException if a disk operation fails
     void close() {
         if (replication != null) {
             replication.close();

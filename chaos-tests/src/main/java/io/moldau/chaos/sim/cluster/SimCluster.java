@@ -37,7 +37,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
-/// Everything there is in one simulation.
+/// A simulated cluster: its nodes, network, metadata quorum, controller and replication checker.
 public final class SimCluster {
     public static final String MIN_ISR = "min.insync.replicas";
     private static final Uuid FIRST_TOPIC_ID = new Uuid(7, 7);
@@ -97,7 +97,7 @@ public final class SimCluster {
                 : null;
     }
 
-    /// All nodes in their first life, and the topics.
+    /// Returns the commands that register the first incarnation of each node and create the topics.
     private static List<MetadataCommand> firstCommands(Mix mix) {
         var commands = new ArrayList<MetadataCommand>();
         var luck = new Luck(mix.seed(), 4);
@@ -117,7 +117,7 @@ public final class SimCluster {
             commands.add(register);
             commands.add(new UnfenceNode(id, id));
         }
-        // Those of producers without transactions are drawn by themselves.
+        // Reserves the IDs that non-transactional producers choose for themselves.
         commands.add(new AllocateProducerIds(1, 1));
         var forAll = ConfigChange.set(MIN_ISR, Integer.toString(mix.minIsr()));
         commands.add(
@@ -165,8 +165,9 @@ public final class SimCluster {
         }
     }
 
-    /// Its leaders are the groups' coordinators. It is as safe as the other one, or a lost disk
-    /// might leave nobody to lead it.
+    /// Returns the command that creates the offsets topic, whose leaders are the group
+    /// coordinators. It has the same replication settings as the data topic; otherwise a lost disk
+    /// could leave it without a leader.
     private static CreateTopic groupsCreation(Mix mix) {
         var luck = new Luck(mix.seed(), 6);
         var assignment = new ArrayList<List<Integer>>();
@@ -188,7 +189,7 @@ public final class SimCluster {
         return new CreateTopic(Mix.TOPIC, id, -1, (short) -1, assignment, configs, 1);
     }
 
-    /// The topic goes, and another one of its name takes its place.
+    /// Deletes the topic and creates a new one with the same name.
     public void recreateTopic(Luck luck) {
         var former = metadata.newest().topic(Mix.TOPIC).id();
         var assignment = new ArrayList<List<Integer>>();
@@ -202,7 +203,7 @@ public final class SimCluster {
     private static ClusterImage accepted(MetadataCommand command, ClusterImage image) {
         var decision = MetadataMachine.decide(command, image);
         if (decision.outcome() instanceof Outcome.Refused refused) {
-            throw new IllegalStateException(command + " is refused: " + refused);
+            throw new IllegalStateException(command + " was rejected: " + refused);
         }
         return decision.image();
     }
@@ -215,17 +216,17 @@ public final class SimCluster {
         return List.copyOf(all.subList(0, mix.replicas()));
     }
 
-    /// What the metadata began with.
+    /// Returns the commands that created the initial metadata.
     public List<MetadataCommand> firstCommands() {
         return firstCommands;
     }
 
-    /// Something has gone wrong.
+    /// Counts an injected fault.
     public void onStruck(Fault fault) {
         world.strikes().count(fault);
     }
 
-    /// How often each fault has struck.
+    /// Returns how many times each fault was injected.
     public Map<Fault, Long> struck() {
         return world.strikes().counts();
     }
@@ -266,7 +267,7 @@ public final class SimCluster {
         return nodes.get(id - 1);
     }
 
-    /// The topic of a node's n-th replica.
+    /// Returns the topic of the given log index.
     public String topicOf(int partition) {
         return layout.topicOf(partition);
     }
@@ -279,7 +280,7 @@ public final class SimCluster {
         return layout.partition(metadata.newest(), number);
     }
 
-    /// Between nodes, those that are over among them.
+    /// Returns the gRPC calls between nodes, which may include calls that have ended.
     public List<SimCall<?, ?>> calls() {
         return calls.all();
     }

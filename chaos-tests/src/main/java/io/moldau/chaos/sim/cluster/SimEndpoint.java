@@ -31,8 +31,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Where consumers reach a node in one of its lives: production's handlers, asked as a connection
-/// asks them.
+/// Serves consumer requests for one incarnation of a node, by calling the production handlers as a
+/// client connection does.
 public final class SimEndpoint {
     private static final int SESSIONS_MAX = 1_000;
     private static final int ANSWER_BYTES_MAX = 55 << 20;
@@ -43,7 +43,7 @@ public final class SimEndpoint {
     private final ListOffsetsHandler listing;
     private final Connection connection;
 
-    /// @param alarm in the node's own time
+    /// @param alarm schedules tasks on the node's local clock
     SimEndpoint(
             Partitions partitions,
             Clock clock,
@@ -64,9 +64,11 @@ public final class SimEndpoint {
         connection = new Open(alarm);
     }
 
-    /// @param reply gets records that are bytes of their own, as the network delivers them
+    /// @param reply receives a response whose records are copied to memory, as they would be after
+    ///     a network transfer
     public void fetch(FetchRequestData request, short version, Consumer<FetchResponseData> reply) {
-        // What a version does not have is not sent: from 13 on, the names of topics.
+        // Serialization drops the fields that the version lacks, such as topic names from version
+        // 13.
         var sent = MessageUtil.toByteBufferAccessor(request, version);
         ask(
                 fetching,
@@ -107,7 +109,8 @@ public final class SimEndpoint {
         return answer;
     }
 
-    /// It never ends: who has given up an answer passes over it.
+    /// A connection that never closes. A client ignores the response to a request that has timed
+    /// out.
     private record Open(FetchJob.Alarm alarm) implements Connection {
         @Override
         public String listener() {
@@ -136,7 +139,7 @@ public final class SimEndpoint {
 
         @Override
         public void clientSoftware(String name, String version) {
-            // Nobody asks for it.
+            // Not used in the simulation.
         }
 
         @Override
@@ -146,7 +149,7 @@ public final class SimEndpoint {
 
         @Override
         public void close() {
-            throw new IllegalStateException("no answer ends the connection");
+            throw new IllegalStateException("a handler must not close the simulated connection");
         }
     }
 }

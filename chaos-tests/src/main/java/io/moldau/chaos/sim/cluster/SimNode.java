@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// A process and its disk. The process may die and come back; the disk stays.
+/// A simulated node: a process and its disk. The process may crash and restart, and the disk
+/// persists across restarts.
 public final class SimNode implements BrokerHost, ControlledNode {
     private static final int FIRST_PORT = 9094;
     private static final long TICK_MS = 40;
@@ -87,7 +88,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
                 around.oracle());
     }
 
-    /// Where other nodes reach it.
+    /// Returns the address at which other nodes reach the node.
     static NodeAddress addressOf(int id) {
         return new NodeAddress("127.0.0.1", FIRST_PORT + id);
     }
@@ -96,20 +97,18 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return address.port() - FIRST_PORT;
     }
 
-    /// From now on it runs this as well.
+    /// Sets and starts the component that runs on this node in addition to the broker.
     public void attach(NodePart another) {
         part = another;
         part.onStart();
     }
 
-    /// A command that is decided once and in its turn; the reply is `null` when nobody knows what
-    /// became of it.
+    /// Submits a command that is committed at most once and in submission order. The reply is null
+    /// if the outcome is unknown.
     public void submitInTurn(MetadataCommand command, Consumer<Outcome> reply) {
         commands.submit(command, reply);
     }
 
-    /// Runs `reply` once this node has applied all that anybody was answered so far; it is given
-    /// `null` if that takes too long.
     @Override
     public void catchUp(Consumer<Outcome> reply) {
         commands.submit(null, reply);
@@ -169,7 +168,8 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return assignedReplicas;
     }
 
-    /// What the process runs; null while it does not, or has yet to learn what the metadata says.
+    /// Returns the broker, or null if the process is down or is still catching up with the
+    /// metadata.
     public @Nullable SimBroker broker() {
         return broker;
     }
@@ -179,17 +179,16 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return broker == null ? null : broker.streams();
     }
 
-    /// Where consumers reach the process; null while they do not.
+    /// Returns the endpoint for consumers, or null if the broker is not running.
     public @Nullable SimEndpoint endpoint() {
         return broker == null ? null : broker.endpoint();
     }
 
-    /// Each node is in one of its own.
+    /// Returns the node's rack. Each node is in a different rack.
     public static String rackOf(int id) {
         return "rack-" + id;
     }
 
-    /// Runs what is due in the process.
     @Override
     public void drive() {
         if (broker != null) {
@@ -202,7 +201,6 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return replicas.get(partition);
     }
 
-    /// What its own clock says.
     @Override
     public long nowMs() {
         return 1_000_000 + clockOffsetMs + (long) (timeline.nowMs() * clockRate);
@@ -212,11 +210,10 @@ public final class SimNode implements BrokerHost, ControlledNode {
         long before = nowMs();
         clockRate = rate;
         clockOffsetMs = 0;
-        // A monotonic clock never goes back.
+        // A monotonic clock never goes backwards.
         clockOffsetMs = Math.max(0, before - nowMs()) + offsetMs;
     }
 
-    /// How long it takes until the node's clock has moved on by so much.
     @Override
     public long trueMs(long ms) {
         return (long) Math.ceil(ms / clockRate);
@@ -231,7 +228,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
         slowDiskUntilMs = 0;
     }
 
-    /// Syncs take long from now on.
+    /// Makes syncs slow for the given duration.
     public void slowDisk(long ms) {
         slowDiskUntilMs = Math.max(slowDiskUntilMs, timeline.nowMs() + ms);
     }
@@ -246,7 +243,6 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return Math.max(0, pausedUntilMs - timeline.nowMs());
     }
 
-    /// Has the process do something, once it is awake; never, if it is another process by then.
     @Override
     public void deliver(long inLife, Runnable action) {
         if (!lives(inLife)) {
@@ -275,7 +271,8 @@ public final class SimNode implements BrokerHost, ControlledNode {
         catchUpFirst(life);
     }
 
-    /// A node serves nobody before it has the metadata that there was when it came.
+    /// Starts the broker only after the node has applied all metadata that existed when the process
+    /// started.
     private void catchUpFirst(long inLife) {
         catchUp(seen -> {
             if (seen == null) {
@@ -303,7 +300,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
         session.start();
     }
 
-    /// A process whose disk lets it not even start ends.
+    /// Exits after a disk error during startup, and restarts shortly afterwards.
     private void startAgain() {
         stop();
         disk.kill();
@@ -316,7 +313,6 @@ public final class SimNode implements BrokerHost, ControlledNode {
                 });
     }
 
-    /// The cluster does not know this life any more.
     @Override
     public void registerAgain(long inLife) {
         register(inLife);
@@ -341,7 +337,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private void onRegistered(long inLife, Outcome outcome) {
         if (outcome instanceof Outcome.NodeRegistered(var epoch)) {
             nodeEpoch = epoch;
-            clean = true; // It is known as what it came back as.
+            clean = true; // Any unclean shutdown is now reported.
             broker.replicate();
             part.onRegistered();
         } else {
@@ -356,7 +352,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
         }
     }
 
-    /// The process ends. What is on its way to it is lost.
+    /// Ends the process. Messages that are in flight to it are lost.
     private void stop() {
         alive = false;
         timeline.note(3, id, life, 0, () -> "node %s stops".formatted(id));
@@ -369,7 +365,8 @@ public final class SimNode implements BrokerHost, ControlledNode {
     public void kill() {
         stop();
         clean |= rules.forgetsUncleanStopsTooEarly();
-        // Nothing is lost, and a node can tell that its machine was up all the time: still clean.
+        // The page cache survives and the node can detect that there was no reboot, so it stays
+        // clean.
         endSession();
         disk.kill();
     }
@@ -386,7 +383,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
             }
             disk.kill();
         } catch (UncheckedIOException refused) {
-            clean &= DiskTrouble.of(refused) != DiskTrouble.FAILED; // Then it is as after a kill.
+            clean &= DiskTrouble.of(refused) != DiskTrouble.FAILED; // Otherwise like a kill.
             disk.kill();
         }
     }
@@ -419,7 +416,9 @@ public final class SimNode implements BrokerHost, ControlledNode {
         disk.replace();
     }
 
-    /// @param stop is run once everything that this node leads has other leaders
+    /// Begins a controlled shutdown.
+    ///
+    /// @param stop runs once all partitions that this node leads have new leaders
     public void beginShutdown(Runnable stop) {
         shuttingDown = true;
         whenStoppable = stop;
@@ -432,7 +431,6 @@ public final class SimNode implements BrokerHost, ControlledNode {
         }
     }
 
-    /// Dead, and nobody is there to say so.
     @Override
     public boolean hasNoMachine() {
         return machineGone;
@@ -443,7 +441,6 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return shuttingDown;
     }
 
-    /// Nodes may skip images, but never go back.
     @Override
     public void apply(int index) {
         if (index > applied) {
@@ -468,7 +465,6 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return offsets.at(applied);
     }
 
-    /// Of the quorum: not before it is known to have another disk.
     @Override
     public boolean isMember() {
         return around.metadata().newest().node(id).directoryId().equals(directoryId);

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What a node does for transactional producers: production's coordinator and gate, over simulated
-/// partitions and metadata.
+/// Serves the requests of transactional producers on one node, using the production
+/// [TransactionCoordinator] and [TransactionGate] over simulated partitions and metadata.
 public final class SimTransactions {
     private final Partitions partitions;
     private final MetadataStore metadata;
@@ -42,8 +42,8 @@ public final class SimTransactions {
     private final LongSupplier applied;
     private final Runnable drive;
 
-    /// @param applied the index up to which the node has applied the metadata log
-    /// @param drive runs what is due on the node
+    /// @param applied supplies the node's applied index in the metadata log
+    /// @param drive runs the node's due tasks
     SimTransactions(
             Partitions partitions,
             MetadataStore metadata,
@@ -70,7 +70,8 @@ public final class SimTransactions {
         tell(coordinator.begin(transactionalId, timeoutMs, null), reply);
     }
 
-    /// Whether this node's `ListTransactions` response has the id with an open transaction.
+    /// Returns whether this node's `ListTransactions` response shows an open transaction for the
+    /// ID.
     public boolean listsAsOpen(String transactionalId) {
         return coordinator.mine().stream()
                 .anyMatch(known ->
@@ -85,8 +86,8 @@ public final class SimTransactions {
         tell(coordinator.end(transactionalId, producer, isCommit, true), reply);
     }
 
-    /// Commits an offset for every partition of a topic, if the transaction is committed. As the
-    /// handler of `TxnOffsetCommit` does it for a group without members.
+    /// Adds an offset for every partition of the topic to the transaction, as the `TxnOffsetCommit`
+    /// handler does for a group without members.
     public void moveOffsets(
             String transactionalId,
             ProducerEpoch producer,
@@ -120,14 +121,14 @@ public final class SimTransactions {
                 reply);
     }
 
-    /// What a group has committed.
+    /// The committed offsets of a group.
     ///
-    /// @param offsets one for each partition, -1 where there is none
-    /// @param unstable whether an open transaction is to commit others
-    /// @param index up to which the node had applied the metadata log
+    /// @param offsets the offset of each partition, or -1 if it has none
+    /// @param unstable whether an open transaction has pending offsets for the group
+    /// @param index the node's applied index in the metadata log
     public record Found(List<Long> offsets, boolean unstable, long index) {}
 
-    /// As the handler of `OffsetFetch` does it.
+    /// Fetches a group's offsets as the `OffsetFetch` handler does.
     public void findOffsets(String group, Consumer<Found> reply) {
         var _ =
                 metadata.barrier()
@@ -146,13 +147,13 @@ public final class SimTransactions {
         drive.run();
     }
 
-    /// Null where nobody knows what came of it.
+    /// Replies with the outcome, or with null if it is unknown.
     private void tell(CompletableFuture<Outcome> answer, Consumer<@Nullable Outcome> reply) {
         var _ = answer.whenComplete((outcome, _) -> reply.accept(outcome));
         drive.run();
     }
 
-    /// As a produce request of a client from Kafka 4.0 on does it.
+    /// Appends a batch as the `Produce` handler does for clients of Kafka 4.0 and later.
     public void append(
             String transactionalId,
             ProducerEpoch producer,

@@ -13,10 +13,10 @@ import io.moldau.peer.PeerAddress;
 import java.util.List;
 import java.util.function.Function;
 
-/// What a node finds around it.
+/// The parts of the simulation that all nodes share.
 ///
-/// @param firstCommands what the metadata began with
-/// @param peers who listens at an address
+/// @param firstCommands the commands that created the initial metadata
+/// @param peers resolves an address to the node that listens on it
 record Surroundings(
         World world,
         Layout layout,

@@ -1,9 +1,9 @@
-/// Simulated nodes, and all that is around them.
+/// The simulated nodes and the cluster that they form.
 ///
-/// What lives here: processes that run production's partitions, replicas and streams ([SimBroker])
-/// and answer consumers by production's handlers ([SimEndpoint]); the cluster that they are. What
-/// it may touch: production from `broker.api` down, and the rooms below. Whatever else runs on a
-/// node is a [NodePart].
+/// Each node runs the production partition, replication and log code ([SimBroker]), and serves
+/// consumers through the production request handlers ([SimEndpoint]). Anything else that runs on a
+/// node is a [NodePart]. This package uses `broker.api` and the production packages below it, and
+/// the lower-level `sim` packages.
 @NullMarked
 package io.moldau.chaos.sim.cluster;
 

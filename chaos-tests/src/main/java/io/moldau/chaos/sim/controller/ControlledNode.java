@@ -4,24 +4,25 @@ import io.moldau.chaos.sim.metadata.Member;
 import io.moldau.metadata.ClusterImage;
 import org.apache.kafka.common.Uuid;
 
-/// A node as the controller and its session with it know it.
+/// The view of a node that the controller and the node's session need.
 public interface ControlledNode extends Member {
-    /// As the node has applied it.
+    /// Returns the metadata image that the node has applied.
     ClusterImage image();
 
-    /// Of the quorum: not before it is known to have another disk.
+    /// Returns whether the node is a quorum member. After a disk loss, it is not a member until it
+    /// has registered its new directory ID.
     boolean isMember();
 
     Uuid incarnation();
 
-    /// Negative until this life is registered.
+    /// Returns the node epoch, or a negative value until this incarnation has registered.
     long nodeEpoch();
 
     boolean isShuttingDown();
 
-    /// Nobody would miss it any more.
+    /// Called when the controlled shutdown has moved all leaderships, so that the node can stop.
     void mayStop();
 
-    /// The cluster does not know this life any more.
+    /// Registers again, because the controller does not recognize this incarnation.
     void registerAgain(long inLife);
 }

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Where the quorum's leader is, and production's controller there. A quorum without its leader
-/// elects another one after a while; a deposed controller's commands are not taken.
+/// Tracks the quorum leader and runs the production [ControllerCore] on it. If the leader fails,
+/// another node is elected after the election timeout. A deposed controller receives no further
+/// events, and so submits no further commands.
 public final class SimController {
     private static final long PROBE_TIMEOUT_MS = 250;
 
@@ -72,12 +73,12 @@ public final class SimController {
         return settings.sessionTimeoutMs();
     }
 
-    /// The node whose controller it is; null while there is none.
+    /// Returns the node that runs the active controller, or null if there is none.
     @Nullable ControlledNode host() {
         return host;
     }
 
-    /// Grows with every new controller.
+    /// Returns the quorum's term, which increases with each new controller.
     int terms() {
         return terms;
     }
@@ -106,7 +107,7 @@ public final class SimController {
                 && (core == null || !node.equals(host) || node.lives(hostLife));
     }
 
-    /// The quorum elects someone else, if there is one.
+    /// Deposes the controller and elects another node, if one is eligible.
     public void replace() {
         int first = luck.below(nodes.size());
         var former = host;
@@ -130,18 +131,19 @@ public final class SimController {
         core = new ControllerCore(node.id(), settings);
         timeline.note(
                 12, node.id(), terms, 0, () -> "node %s is the controller".formatted(node.id()));
-        node.apply(metadata.newestIndex()); // It has applied all of earlier terms.
+        node.apply(metadata.newestIndex()); // A new leader applies all earlier terms.
         step(new ControllerEvent.Elected(node.image(), Membership.NONE));
     }
 
-    /// A node has applied something.
+    /// Called when a node has applied a new metadata image.
     public void onApplied(ControlledNode node) {
         if (node.equals(host) && core != null) {
             step(new ControllerEvent.ImageChanged(node.image()));
         }
     }
 
-    /// What comes over a session, to the controller that it was opened at.
+    /// Delivers a session event, unless the controller with which the session was opened has been
+    /// replaced.
     void onEvent(int term, ControllerEvent event) {
         if (term == terms && core != null && host.lives(hostLife)) {
             step(event);
@@ -181,7 +183,7 @@ public final class SimController {
                     stopping.onProgress(waiting);
                 }
             }
-            case ControllerEffect.Promote _, ControllerEffect.Remove _ -> {} // All vote here.
+            case ControllerEffect.Promote _, ControllerEffect.Remove _ -> {} // All are voters.
         }
     }
 
@@ -191,7 +193,8 @@ public final class SimController {
         }
     }
 
-    /// What is true when it is dialled may be so no longer when the answer comes.
+    /// Probes a node. The result reflects the node's state at connection time, and may be stale
+    /// when it arrives.
     private void probe(ControllerCore asked, long id, int nodeId) {
         if (!asked.equals(core)) {
             return;

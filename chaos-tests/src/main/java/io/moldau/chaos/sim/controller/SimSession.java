@@ -7,8 +7,8 @@ import io.moldau.chaos.sim.world.Timeline;
 import io.moldau.quorum.controller.ControllerEffect.Reason;
 import io.moldau.quorum.controller.ControllerEvent;
 
-/// One life's session with the controller, as the node sees it: opened, kept by beats, opened again
-/// when it ends.
+/// The node's side of one incarnation's session with the controller. The node opens the session,
+/// keeps it alive with heartbeats, and reopens it when it ends.
 public final class SimSession implements ControllerSession {
     private static final long NONE = -1;
 
@@ -39,7 +39,7 @@ public final class SimSession implements ControllerSession {
         beatMs = Math.max(20, controller.sessionTimeoutMs() / 6);
     }
 
-    /// Beats for as long as the process runs.
+    /// Sends heartbeats for as long as the process runs.
     public void start() {
         node.deliver(life, this::beat);
         if (node.lives(life)) {
@@ -83,14 +83,14 @@ public final class SimSession implements ControllerSession {
         toController.send(() -> controller.onEvent(to, event));
     }
 
-    /// The kernel says goodbye for a process that is gone.
+    /// Breaks the session, as the kernel does when it closes the sockets of an exited process.
     public void onProcessGone() {
         if (session != NONE) {
             send(new ControllerEvent.SessionBroken(session));
         }
     }
 
-    /// The node learns in its own time that there is another controller.
+    /// Ends the session after a random delay, in which the node discovers the new controller.
     @Override
     public void onControllerGone() {
         long ended = session;

@@ -1,7 +1,7 @@
-/// Production's controller in the simulation.
+/// Runs the production controller on the simulated quorum leader, and simulates the nodes' sessions
+/// with it.
 ///
-/// What lives here: the controller on the node that leads the quorum, and the nodes' sessions with
-/// it. What it may touch: `sim.metadata` and `sim.network`.
+/// This package uses `sim.metadata` and `sim.network`.
 @NullMarked
 package io.moldau.chaos.sim.controller;
 

@@ -4,15 +4,17 @@ import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.EndMarker;
 import java.nio.ByteBuffer;
 
-/// Batches of a few records, all of the same size, whose values are numbers that follow each other.
+/// Builds and reads record batches of a few fixed-size records whose values are consecutive
+/// numbers.
 ///
-/// Source: the record format of KIP-98.
+/// The format is the v2 record batch of KIP-98.
 public final class Batches {
-    /// A record without key and headers: length, attributes, two deltas, key length and value
-    /// length of a byte each, the value, the number of headers.
+    /// The size of a record without key and headers: one byte each for the length, attributes,
+    /// timestamp delta, offset delta, key length and value length, then the value, then one byte
+    /// for the header count.
     public static final int RECORD_BYTES = 6 + Long.BYTES + 1;
 
-    /// With one record in it.
+    /// The size of a batch with one record.
     public static final int BYTES = BatchLayout.HEADER_BYTES + RECORD_BYTES;
 
     private static final int RECORDS_MAX = 4;
@@ -22,18 +24,18 @@ public final class Batches {
 
     private Batches() {}
 
-    /// How many records go with the one that a batch begins with, that one included. A retry has as
-    /// many.
+    /// Returns the number of records in the batch that starts with `record`. The count is
+    /// deterministic, so a retry builds the same batch.
     public static int countFrom(long record) {
         return 1 + Math.floorMod((record * 0x9e3779b97f4a7c15L) >>> 33, RECORDS_MAX);
     }
 
-    /// Of small numbers: zig-zag in one byte.
+    /// Encodes a small number as a one-byte zigzag varint.
     private static byte varint(int value) {
         return (byte) (value << 1 ^ value >> 31);
     }
 
-    /// As its producer sends it.
+    /// Builds a non-transactional batch as a producer sends it.
     public static ByteBuffer of(long first, boolean idempotent) {
         return idempotent
                 ? of(
@@ -45,9 +47,10 @@ public final class Batches {
                 : of(first, BatchLayout.NO_PRODUCER_ID, (short) -1, -1, false);
     }
 
-    /// Of a transaction.
+    /// Builds a transactional batch.
     ///
-    /// @param sequence of the first record in this partition and epoch, from 0 on
+    /// @param sequence the zero-based sequence of the first record in this partition and producer
+    ///     epoch
     public static ByteBuffer inTransaction(long first, long producerId, short epoch, int sequence) {
         return of(first, producerId, epoch, sequence, true);
     }
@@ -74,7 +77,7 @@ public final class Batches {
         return batch;
     }
 
-    /// Whether it is what was written, as far as its checksum tells.
+    /// Returns whether the batch is complete and has a valid magic byte and CRC.
     public static boolean isWhole(ByteBuffer buffer, int at) {
         if (at + BYTES > buffer.limit()) {
             return false;
@@ -90,7 +93,7 @@ public final class Batches {
         return buffer.getInt(at + 57);
     }
 
-    /// The batch's n-th record.
+    /// Returns the value of the record with the given index in the batch.
     public static long record(ByteBuffer buffer, int at, int number) {
         if (BatchLayout.isControl(buffer, at)) {
             boolean isCommit = EndMarker.read(buffer, at).orElseThrow().isCommit();

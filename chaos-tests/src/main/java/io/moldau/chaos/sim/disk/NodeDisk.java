@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// A node's disk, and what becomes of it when the node, its machine or the disk itself fails.
+/// A node's simulated disk, and the effects on it of process, machine and disk failures.
 public final class NodeDisk {
     private static final Path ROOT = Path.of("/logs");
     private static final int OPEN_FILES = 64;
@@ -35,7 +35,8 @@ public final class NodeDisk {
         replace();
     }
 
-    /// Small segments: files are made and dropped all the time.
+    /// Returns log configuration overrides with small segments, so that files are created and
+    /// deleted frequently.
     private UnaryOperator<LogConfig> sizes(Mix mix) {
         var segmentBytes = Long.toString(luck.between(5, 60) * Batches.BYTES);
         var intervalBytes = Long.toString(luck.between(1, 4) * Batches.BYTES);
@@ -48,46 +49,46 @@ public final class NodeDisk {
                         .with("file.delete.delay.ms", deleteDelayMs);
     }
 
-    /// What the logs on it follow.
+    /// Returns the configuration for the logs on this disk.
     ///
-    /// @param inForce by the settings
+    /// @param inForce the effective topic configuration, to which this disk's overrides are applied
     public LogConfig logConfig(LogConfig inForce) {
         return sizes.apply(inForce);
     }
 
-    /// As the node sees it.
+    /// Returns the disk that the node uses, which a mutant may have wrapped.
     public Disk seen() {
         return seen;
     }
 
-    /// The node starts.
+    /// Opens the log directory at node startup.
     ///
-    /// @throws UncheckedIOException the disk refused
+    /// @throws UncheckedIOException if a disk operation fails
     public LogDirectory open(Clock clock) {
         rules.beforeRecovery(disk, ROOT);
         return LogDirectory.open(ROOT, seen, clock, OPEN_FILES);
     }
 
-    /// There is a new and empty disk.
+    /// Replaces the disk with an empty one.
     public void replace() {
         disk = new SimDisk(luck.next());
         seen = rules.disk(disk);
     }
 
-    /// The next syncs fail, and what they were about may be lost.
+    /// Makes the next `count` syncs fail. The data that they cover may be lost.
     public void failSyncs(int count) {
         disk.failSyncs(count);
     }
 
-    /// So much more can be written.
+    /// Limits the free space to `freeBytes`.
     public void fill(long freeBytes) {
         disk.setFreeBytes(freeBytes);
     }
 
-    /// A bit flips below the recovery point, as it is written down: what recovery and scrub are to
-    /// tell from a torn tail.
+    /// Flips a bit below the checkpointed recovery point. Recovery and the scrub must distinguish
+    /// such corruption from a torn tail.
     ///
-    /// @param log an open one on this disk
+    /// @param log an open log on this disk
     public void rot(LogDirectory directory, PartitionLog log) {
         directory.checkpoint();
         long durable = log.recoveryPoint();
@@ -105,7 +106,7 @@ public final class NodeDisk {
         }
     }
 
-    /// How many bits have rotted so far.
+    /// Returns the number of bits flipped so far.
     public int flips() {
         return flips;
     }
@@ -115,24 +116,24 @@ public final class NodeDisk {
         return Long.parseLong(name.substring(0, name.indexOf('.')));
     }
 
-    /// Whatever was wrong with the disk is no more.
+    /// Ends sync failures and restores the free space.
     public void repair() {
         disk.failSyncs(0);
         disk.clean();
     }
 
-    /// The process is gone; what it wrote is there.
+    /// Simulates a process crash, which keeps all written data.
     public void kill() {
         disk.kill();
     }
 
-    /// The machine is gone, and some or all of what was not synced.
+    /// Simulates a power loss, which drops some or all unsynced data.
     public void losePower() {
         disk.crash();
     }
 
-    /// The machine is gone, and segments are cut anywhere; those behind are gone, and all other
-    /// files say what they said.
+    /// Simulates a power loss after which each log is truncated at a random position and its later
+    /// segments are deleted. Checkpoints and other files stay unchanged.
     public void damage(Luck when) {
         disk.crash();
         disk.failSyncs(0);

@@ -1,19 +1,19 @@
 package io.moldau.chaos.sim.disk;
 
-/// What a record's number says of where it comes from.
+/// Encodes the origin of a record in the bits of its value.
 ///
 /// ```
-/// 60     sent once and forgotten
-/// 52-59  the producer's epoch
-/// 40-51  the producer
-///  0-39  its sequence, from 1 on in each epoch
+/// 60     set if the record is not idempotent and never retried
+/// 52-59  producer epoch
+/// 40-51  producer ID
+///  0-39  sequence, starting at 1 in each epoch
 /// ```
 public final class Records {
     private static final long FIRE_AND_FORGET = 1L << 60;
     private static final int EPOCH_AT = 52;
     private static final int PRODUCER_AT = 40;
 
-    /// In the place of a producer.
+    /// The reserved producer ID that identifies transaction markers.
     private static final int MARKERS = 0xfff;
 
     private Records() {}
@@ -25,7 +25,7 @@ public final class Records {
                 | sequence;
     }
 
-    /// What stands for the end of a transaction. It may be there twice.
+    /// Returns the value that represents a transaction marker. A log may contain duplicate markers.
     static long marker(long producerId, short epoch, boolean isCommit) {
         return of(MARKERS, 0, producerId << 17 | (long) epoch << 1 | (isCommit ? 1 : 0), false);
     }

@@ -1,7 +1,7 @@
-/// What simulated nodes keep.
+/// The disk of a simulated node with its failure modes, and the records and batches that simulated
+/// producers send.
 ///
-/// What lives here: a node's disk and what becomes of it when something fails, and the records that
-/// producers send. What it may touch: `env.sim` and the log's formats; no node, no network.
+/// This package uses `env.sim` and the log's formats. It does not depend on nodes or the network.
 @NullMarked
 package io.moldau.chaos.sim.disk;
 

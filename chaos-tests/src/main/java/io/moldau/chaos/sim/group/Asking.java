@@ -2,8 +2,9 @@ package io.moldau.chaos.sim.group;
 
 import io.moldau.broker.group.GroupAnswer;
 
-/// What a member of the classic protocol waits for.
+/// Describes an in-flight request of a classic protocol member.
 ///
-/// @param timeoutMs when it is given up
+/// @param type the expected response type
+/// @param timeoutMs the request timeout
 record Asking<A extends GroupAnswer>(
         Class<A> type, String memberId, int generation, long timeoutMs) {}

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// A group whose members join, wait for one another and assign.
+/// A simulated group in which all members use the classic protocol.
 final class ClassicSimGroup extends SimGroup<SimMember> {
     ClassicSimGroup(
             String name,
@@ -37,7 +37,7 @@ final class ClassicSimGroup extends SimGroup<SimMember> {
         return cluster().rules().committer(memberId, generation, saved);
     }
 
-    // ---- what the judge hears ----
+    // ---- checker callbacks ----
 
     @Override
     void onRequest(SimCoordinator coordinator, Class<? extends GroupAnswer> type) {
@@ -86,19 +86,19 @@ final class ClassicSimGroup extends SimGroup<SimMember> {
         }
     }
 
-    // ---- the end ----
+    // ---- liveness ----
 
     @Override
     @Nullable String unfinished(long sinceMs) {
         var saved = cluster().metadata().newest().group(name());
         if (saved == null) {
-            return "group %s is not there".formatted(name());
+            return "group %s does not exist".formatted(name());
         }
         var owners = new int[cluster().mix().partitions()];
         var ids = new TreeSet<String>();
         for (var member : members) {
             if (member.generation() != saved.generation() || !member.isSettledSince(sinceMs)) {
-                return "member %s of %s is not settled: %s"
+                return "member %s of group %s is not stable: %s"
                         .formatted(member.process(), name(), views());
             }
             ids.add(member.memberId());
@@ -109,11 +109,11 @@ final class ClassicSimGroup extends SimGroup<SimMember> {
         var known =
                 new TreeSet<>(saved.members().stream().map(GroupImage.Member::memberId).toList());
         if (!known.equals(ids)) {
-            return "group %s has members %s, and they are %s".formatted(name(), known, ids);
+            return "group %s has members %s in the metadata, but the running members are %s".formatted(name(), known, ids);
         }
         for (int partition = 0; partition < owners.length; partition++) {
             if (owners[partition] != 1) {
-                return "%s members of %s own partition %s"
+                return "%s members of group %s own partition %s"
                         .formatted(owners[partition], name(), partition);
             }
         }

@@ -1,8 +1,9 @@
 package io.moldau.chaos.sim.group;
 
-/// What a commit's metadata says of where it comes from, since the command itself does not.
+/// The origin of an offset commit. It is encoded in the offset's metadata string, because the
+/// command does not identify the member.
 ///
-/// @param serial unlike that of any other attempt in the simulation
+/// @param serial unique among all commit attempts in the simulation
 record Commit(int generation, long serial, String memberId) {
     String metadata() {
         return generation + " " + serial + " " + memberId;

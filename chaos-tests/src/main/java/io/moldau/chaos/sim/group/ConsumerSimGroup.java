@@ -14,16 +14,16 @@ import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// A group of KIP-848, whose members report and are told what they may read. Or one that moves: its
-/// next members speak the classic protocol for a while, and then the new one again.
+/// A simulated consumer group (KIP-848). In a migrating group, new members alternate between
+/// periods of mostly the classic protocol and mostly the consumer protocol.
 final class ConsumerSimGroup extends SimGroup<SimReader> {
-    /// How long one of the protocols is in fashion.
+    /// The length of a period in which new members prefer one protocol.
     private static final long FASHION_MS = 1_000;
 
     private final OwnerJudge owners;
     private final boolean moves;
 
-    /// Whether members of the classic protocol stop reading before they join.
+    /// Whether classic protocol members revoke all partitions before they rejoin.
     private final boolean isEager;
 
     ConsumerSimGroup(
@@ -85,7 +85,7 @@ final class ConsumerSimGroup extends SimGroup<SimReader> {
         owners.onLeaving(memberId);
     }
 
-    /// A member begins to read what it was told is its own.
+    /// Checks for other owners when a member starts to consume a newly assigned partition.
     private void onTaken(SimReader taker, PartitionId partition) {
         for (var other : members) {
             if (!other.equals(taker) && !other.isGone() && other.owned().contains(partition)) {
@@ -94,9 +94,10 @@ final class ConsumerSimGroup extends SimGroup<SimReader> {
         }
     }
 
-    // ---- the end ----
+    // ---- liveness ----
 
-    /// Of the classic protocol only those join again whose share has changed.
+    /// Returns the expected member epoch. A classic protocol member rejoins only if its assignment
+    /// changes, so its epoch may lag the group epoch.
     private static int epoch(SimReader member, SavedGroup saved) {
         return member instanceof SimVeteran
                 ? saved.epochs().getOrDefault(member.memberId(), saved.epoch())
@@ -111,14 +112,14 @@ final class ConsumerSimGroup extends SimGroup<SimReader> {
         Map<PartitionId, Integer> counts = new HashMap<>();
         for (var member : members) {
             if (member.generation() != epoch(member, saved) || !member.isSettledSince(sinceMs)) {
-                return "member %s of %s is not settled: %s; %s"
+                return "member %s of group %s is not stable: %s; %s"
                         .formatted(member.process(), name(), saved, views());
             }
             ids.add(member.memberId());
             member.owned().forEach(partition -> counts.merge(partition, 1, Integer::sum));
         }
         if (!saved.owned().keySet().equals(ids)) {
-            return "group %s has members %s, and they are %s"
+            return "group %s has members %s in the metadata, but the running members are %s"
                     .formatted(name(), saved.owned().keySet(), ids);
         }
         Map<PartitionId, Integer> expected = new HashMap<>();
@@ -130,6 +131,6 @@ final class ConsumerSimGroup extends SimGroup<SimReader> {
         }
         return counts.equals(expected)
                 ? null
-                : "members of %s own %s, and there is %s".formatted(name(), counts, expected);
+                : "the owner counts of group %s are %s, expected %s".formatted(name(), counts, expected);
     }
 }

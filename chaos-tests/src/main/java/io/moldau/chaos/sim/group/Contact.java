@@ -5,8 +5,8 @@ import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.Luck;
 import org.jspecify.annotations.Nullable;
 
-/// A member's way to its coordinator. One connection at a time; whoever waits too long for an
-/// answer gives it up.
+/// Manages a member's single connection to its coordinator. A request timeout closes the
+/// connection.
 final class Contact {
     static final long TIMEOUT_MS = 300;
 
@@ -27,8 +27,8 @@ final class Contact {
         return line;
     }
 
-    /// Whether there is a connection, be it a new one: then any node was asked for the coordinator,
-    /// and is believed.
+    /// Returns true if the member is connected. If it is not, first connects to the coordinator
+    /// that a random node reports, which may be stale.
     boolean isMade() {
         return (line != null && line.isOpen()) || connect();
     }
@@ -55,8 +55,8 @@ final class Contact {
         }
     }
 
-    /// An answer that waits for the process to wake up is lost when the connection is given up
-    /// first.
+    /// Delivers a response to the member. If the member is paused and the connection closes before
+    /// it resumes, the response is lost.
     void tell(Line over, Pending pending, Runnable action) {
         over.answer(() ->
                 member.awake(() -> {
@@ -72,23 +72,24 @@ final class Contact {
         return pending;
     }
 
-    @SuppressWarnings("ReferenceEquality") // This very connection.
+    @SuppressWarnings("ReferenceEquality") // Compares connection identity.
     private void giveUp(Line over, Pending pending) {
         if (!pending.isDone && over == line) {
             close();
         }
     }
 
-    /// Whose way it is.
+    /// The member that owns the connection.
     interface User {
-        /// Runs the action once the process is awake; never, if it is gone.
+        /// Runs the action as soon as the process is not paused. The action is dropped if the
+        /// process has stopped.
         void awake(Runnable action);
 
-        /// The connection is gone: what was asked there is not answered any more.
+        /// Called when the connection has closed. In-flight requests receive no response.
         void onDisconnected();
     }
 
-    /// A request that is not answered yet.
+    /// An in-flight request.
     static final class Pending {
         private boolean isDone;
 

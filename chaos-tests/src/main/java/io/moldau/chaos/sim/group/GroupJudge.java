@@ -23,17 +23,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/// Knows what coordinators made durable and what they told, and objects as soon as the two
-/// contradict one another.
+/// Compares what coordinators persist with what they return to clients, and checks these
+/// invariants:
 ///
-/// - A commit that was answered is in the metadata, and whoever reads afterwards reads it or a
-///   later one.
-/// - Within a generation committed offsets never go back, and in a group of KIP-848 never at all;
-///   after a commit of a generation none of an older one is taken.
-/// - A partition has one owner in a generation.
-/// - Generations only grow, as long as the group is not deleted, which only an empty one is. The
-///   offsets of a group with members never expire.
-/// - A member that heartbeats keeps its generation when another node takes its group over.
+/// - An acknowledged commit is in the metadata, and any later offset fetch returns that commit or a
+///   newer one.
+/// - Committed offsets never decrease within a generation, and never at all in a consumer group
+///   (KIP-848). After a commit from one generation, no commit from an older generation is accepted.
+/// - A partition has one owner per generation.
+/// - The generation never decreases unless the group is deleted, and only an empty group is
+///   deleted. The offsets of a group with members never expire.
+/// - A member that sends heartbeats keeps its generation across a coordinator failover.
 final class GroupJudge implements DecisionListener {
     private final SimCluster cluster;
     private final Map<String, Ledger> ledgers = new LinkedHashMap<>();
@@ -53,17 +53,17 @@ final class GroupJudge implements DecisionListener {
         return ledgers.keySet();
     }
 
-    /// Commits that were answered.
+    /// Returns the number of acknowledged offset commits.
     long acknowledged() {
         return acknowledged;
     }
 
-    /// How often a node began to coordinate a group.
+    /// Returns how many times a node became the coordinator of a group.
     long takeovers() {
         return takeovers;
     }
 
-    // ---- what is decided ----
+    // ---- committed commands ----
 
     @Override
     public void onDecided(MetadataCommand command, Outcome outcome, ClusterImage before) {
@@ -93,14 +93,14 @@ final class GroupJudge implements DecisionListener {
         boolean isOfConsumers = image.consumerGroup(command.group()) != null;
         for (var topic : command.topics()) {
             if (image.topic(topic.topicId()) == null) {
-                continue; // A former one; nothing is committed for it.
+                continue; // The topic was deleted, so the commit has no effect.
             }
             for (var partition : topic.partitions()) {
                 var commit = Commit.of(partition.metadata());
                 var last = ledger.last[partition.partition()];
                 check(
                         last == null || commit.generation() >= last.generation(),
-                        "group %s: partition %s is committed in generation %s after %s",
+                        "group %s: partition %s has a commit from stale generation %s after %s",
                         command.group(),
                         partition.partition(),
                         commit.generation(),
@@ -109,7 +109,7 @@ final class GroupJudge implements DecisionListener {
                         last == null
                                 || (commit.generation() > last.generation() && !isOfConsumers)
                                 || partition.offset() >= last.offset(),
-                        "group %s: partition %s goes back to %s from %s",
+                        "group %s: the committed offset of partition %s decreased to %s from %s",
                         command.group(),
                         partition.partition(),
                         partition.offset(),
@@ -122,7 +122,7 @@ final class GroupJudge implements DecisionListener {
     private static void onSave(GroupImage group, GroupImage before) {
         check(
                 before == null || before.generation() <= group.generation(),
-                "group %s goes back from generation %s to %s",
+                "group %s: the generation decreased from %s to %s",
                 group.groupId(),
                 before == null ? 0 : before.generation(),
                 group.generation());
@@ -134,66 +134,68 @@ final class GroupJudge implements DecisionListener {
         check(
                 (saved == null || saved.members().isEmpty())
                         && (consumers == null || consumers.members().isEmpty()),
-                "group %s has members, and what it committed is deleted",
+                "group %s: offsets were deleted while the group has members",
                 group);
     }
 
-    // ---- what is told ----
+    // ---- responses to clients ----
 
-    /// A coordinator answers that a commit is durable.
+    /// Called when a coordinator acknowledges an offset commit.
     void onCommitted(String group, int partition, Commit commit, boolean topicIsGone) {
         acknowledged++;
         var ledger = ledgers.get(group);
         check(
                 topicIsGone || ledger.orderOf(commit) >= 0,
-                "group %s: the commit %s of partition %s is answered, and nowhere to be found",
+                "group %s: commit %s of partition %s was acknowledged, but is not in the metadata",
                 group,
                 commit,
                 partition);
         ledger.answered(partition, commit);
     }
 
-    /// What whoever asks from now on must be told at least, by partition.
+    /// Returns, by partition, the position in the commit order of the latest acknowledged commit. A
+    /// later offset fetch must not return an older commit.
     long[] known(String group) {
         return ledgers.get(group).answered.clone();
     }
 
-    /// A coordinator tells what a group has committed.
+    /// Called when a coordinator returns a group's committed offsets.
     ///
-    /// @param known as it was when the question was sent
+    /// @param known the result of [#known(String)] at the time the request was sent
     void onRead(String group, long[] known, CommittedOffsets offsets) {
         var ledger = ledgers.get(group);
         for (int partition = 0; partition < known.length; partition++) {
             long least = known[partition];
             if (least < ledger.forgotten[partition]) {
-                continue; // Nothing, or nothing any more.
+                continue; // There is no acknowledged commit, or it has been deleted.
             }
             var read = offsets.get(group, Mix.TOPIC, partition);
             long order = read == null ? -1 : ledger.orderOf(Commit.of(read.metadata()));
             check(
                     order >= least,
-                    "group %s: %s is read for partition %s, and a later commit was answered",
+                    "group %s: the offset fetch returned %s for partition %s, but a later commit was acknowledged",
                     group,
                     read,
                     partition);
         }
     }
 
-    /// A coordinator tells a member what it owns.
+    /// Called when a coordinator sends a member its assignment.
     ///
-    /// @param owner stays the same when a static member comes back under another id
+    /// @param owner the instance ID of a static member, which is stable across member IDs, or else
+    ///     the member ID
     void onAssigned(
             SimNode node, int epoch, String group, int generation, String owner, byte[] assigned) {
         var seat = CoordinatorSeat.of(group, cluster.metadata().newest()).orElseThrow();
         if (seat.node() != node.id() || seat.epoch() != epoch) {
-            return; // It has been succeeded, and what it tells is of the past.
+            return; // The coordinator has been replaced, so the assignment is stale.
         }
         for (byte partition : assigned) {
             var before =
                     ledgers.get(group).owners.putIfAbsent(generation * 1000L + partition, owner);
             check(
                     before == null || before.equals(owner),
-                    "group %s, generation %s: partition %s is of %s and of %s",
+                    "group %s, generation %s: partition %s is assigned to both %s and %s",
                     group,
                     generation,
                     partition,
@@ -219,8 +221,9 @@ final class GroupJudge implements DecisionListener {
                                                 saved == null ? "none" : saved.generation()));
     }
 
-    /// A member was sent away. By a coordinator that took over a moment ago, and to whom nobody has
-    /// come or gone, that may not happen: no session can have ended yet.
+    /// Called when a coordinator rejects a member as unknown or as having an illegal generation. A
+    /// new coordinator must not reject a persisted member before a session can have expired, unless
+    /// it has received a join or leave request.
     void onSentAway(
             SimCoordinator.Term term,
             long nowMs,
@@ -236,7 +239,7 @@ final class GroupJudge implements DecisionListener {
         boolean tooSoon = term != null && term.quiet && nowMs - term.sinceMs < shortestSessionMs;
         check(
                 !(wasThere && tooSoon),
-                "group %s: the coordinator of epoch %s sends %s of generation %s away",
+                "group %s: the coordinator of epoch %s rejected member %s of generation %s before its session could expire",
                 group,
                 term == null ? -1 : term.epoch,
                 member,
@@ -253,14 +256,16 @@ final class GroupJudge implements DecisionListener {
     /// The last commit of a partition.
     private record Written(int generation, long offset, long serial) {}
 
-    /// One group. The order of commits is counted from 0 over its life.
+    /// The commit history of one group. Commits are numbered from 0 in the order in which they are
+    /// applied.
     private static final class Ledger {
         final Written[] last;
 
-        /// By partition: the order of the newest one that was answered; negative for none.
+        /// By partition: the number of the latest acknowledged commit, or a negative value if there
+        /// is none.
         final long[] answered;
 
-        /// By partition: what was written before this is deleted.
+        /// By partition: commits with a lower number have been deleted.
         final long[] forgotten;
 
         final Map<Long, Long> orders = new LinkedHashMap<>();

@@ -4,8 +4,8 @@ import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.world.Fault;
 
-/// A client's connection to a node: requests arrive in their order, and so do answers. What is
-/// under way when it ends is lost; the other side need not know.
+/// A client's connection to a node. Requests and responses arrive in order. Messages that are in
+/// flight when it closes are lost, and the other side is not notified.
 final class Line {
     private final SimCluster cluster;
     private final SimNode node;

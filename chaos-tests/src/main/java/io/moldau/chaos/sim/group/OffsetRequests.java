@@ -16,7 +16,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What a member of either protocol asks about its group's offsets.
+/// Sends the `OffsetFetch` and `OffsetCommit` requests of a member of either protocol.
 final class OffsetRequests {
     private static final long TIMEOUT_MS = 2 * Contact.TIMEOUT_MS;
 
@@ -28,7 +28,8 @@ final class OffsetRequests {
         this.member = member;
     }
 
-    /// @param answered gets the offsets by partition, or null where another node is to be asked
+    /// @param answered receives the offsets by partition, or null if the member must rediscover the
+    ///     coordinator
     void read(@Nullable Consumer<Map<Integer, Long>> answered) {
         var over = member.contact.line();
         if (over == null) {
@@ -47,7 +48,7 @@ final class OffsetRequests {
                                 }));
     }
 
-    /// @param positions by partition of the topic
+    /// @param positions the offsets to commit, by partition
     void commit(Uuid topicId, Map<Integer, Long> positions, Consumer<Errors> answered) {
         var over = member.contact.line();
         if (over == null) {

@@ -4,8 +4,8 @@ import io.moldau.broker.coordinator.CoordinatorSeat;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.Luck;
 
-/// Somebody who is no member and asks again and again what a group has committed, as an operator's
-/// tool does: of whom any node takes for the coordinator, and be it the one before.
+/// A client outside the group that fetches its committed offsets repeatedly, as an admin tool does.
+/// It uses the coordinator that a random node reports, which may be a deposed one.
 final class Onlooker {
     private final SimGroup<?> group;
     private final SimCluster cluster;
@@ -17,7 +17,7 @@ final class Onlooker {
         this.luck = luck;
     }
 
-    /// Looks now and then, and does not wait for an answer.
+    /// Fetches the offsets at random intervals, without waiting for the responses.
     void look() {
         cluster.timeline()
                 .in(

@@ -11,21 +11,22 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Knows who may read what in one group of KIP-848, or in one that moves to it and back, and
-/// objects when somebody else does.
+/// Checks partition ownership in one consumer group (KIP-848), which may migrate to and from the
+/// classic protocol.
 ///
-/// - Whoever begins to read a partition is its only reader: all others have let go of it, or were
-///   put out and do not know it yet. Nobody counts whom the metadata does not know.
-/// - A partition has one owner in the metadata, and the group's epoch never falls.
-/// - Offsets are committed by the partition's owner: never by one that was put out.
-/// - Nobody is put out by a coordinator that took over less than a session ago, and no coordinator
-///   misses a group that is there.
+/// - A member that starts to consume a partition is its only consumer. Every other member has
+///   revoked it, or has been fenced without knowing it yet. Members that are not in the metadata
+///   are ignored.
+/// - A partition has one owner in the metadata, and the group epoch never decreases.
+/// - Only a partition's owner commits its offsets, and a fenced member never does.
+/// - A coordinator fences no member within one session timeout of its election, and never reports
+///   an existing group as missing.
 final class OwnerJudge {
     private final String group;
     private final SimMetadata metadata;
     private final Pace pace;
 
-    /// The last epoch of members who were rightly sent away, or have left.
+    /// The last epoch of each member that was legitimately fenced or has left.
     private final Map<String, Integer> putOut = new HashMap<>();
 
     OwnerJudge(String group, SimMetadata metadata, Pace pace) {
@@ -42,11 +43,11 @@ final class OwnerJudge {
         return saved().hasMember(memberId);
     }
 
-    /// Somebody begins to read what somebody else reads.
+    /// Called when a member starts to consume a partition that another member still consumes.
     void onSecondOwner(SimReader taker, SimReader other, PartitionId partition) {
         if (counts(taker) && counts(other)) {
             throw violation(
-                    "%s takes %s, and %s reads it"
+                    "member %s acquired %s, which member %s still consumes"
                             .formatted(taker.memberId(), partition, other.memberId()));
         }
     }
@@ -55,20 +56,21 @@ final class OwnerJudge {
         return isMember(member.memberId()) && !isLeftBehind(member);
     }
 
-    /// A classic group does not put a static member out that has not joined its next generation in
-    /// time, and gives to others what it reads or is about to be told (KIP-345).
+    /// Returns true for a static member that did not join the current generation in time. A classic
+    /// group keeps such a member, but reassigns the partitions that it consumes or is about to
+    /// receive (KIP-345).
     private boolean isLeftBehind(SimReader member) {
         return member instanceof SimVeteran
                 && member.instance().isPresent()
                 && member.generation() != saved().epochs().get(member.memberId());
     }
 
-    /// The group is saved, as one of either protocol.
+    /// Called when the group has been saved, as either a classic or a consumer group.
     void onSaved(ClusterImage before) {
         var saved = saved();
         int former = SavedGroup.of(before, group).epoch();
         if (saved.epoch() < former) {
-            throw violation("epoch %s follows %s".formatted(saved.epoch(), former));
+            throw violation("the group epoch decreased to %s from %s".formatted(saved.epoch(), former));
         }
         var owners = new HashMap<PartitionId, String>();
         saved.owned()
@@ -77,7 +79,7 @@ final class OwnerJudge {
                         var other = owners.put(partition, memberId);
                         if (other != null) {
                             throw violation(
-                                    "%s is of %s and of %s".formatted(partition, other, memberId));
+                                    "%s is assigned to both %s and %s".formatted(partition, other, memberId));
                         }
                     }
                 });
@@ -91,21 +93,23 @@ final class OwnerJudge {
                 var partition = new PartitionId(topic.topicId(), committed.partition());
                 if (!known.admits(memberId, partition)) {
                     throw violation(
-                            "%s commits for %s, and the group is %s"
+                            "member %s committed an offset for %s, which it does not own in %s"
                                     .formatted(memberId, partition, known));
                 }
             }
         }
     }
 
-    /// A member says goodbye. What it asked before may come after that at a node that stood still.
+    /// Called when a member leaves. A paused node may process the member's earlier requests after
+    /// the leave request.
     void onLeaving(String memberId) {
         putOut.put(memberId, Integer.MAX_VALUE);
     }
 
-    /// A member that reports or commits is told whether it may go on.
+    /// Checks the error code of a heartbeat or commit response.
     ///
-    /// @param term in which its coordinator answers; null when it says that it is none
+    /// @param term the state of the responding coordinator, or null if the node is not the
+    ///     coordinator
     void onTold(@Nullable Term term, long nowMs, String memberId, int epoch, Errors error) {
         boolean isSentAway =
                 error == Errors.UNKNOWN_MEMBER_ID || error == Errors.FENCED_MEMBER_EPOCH;
@@ -115,17 +119,19 @@ final class OwnerJudge {
         if (isSentAway && !isMember(memberId)) {
             putOut.merge(memberId, epoch, Math::max);
         }
-        // One that came back under its name may hear late of a report from before.
+        // A member that rejoined with the same ID may receive a late response to an earlier
+        // heartbeat.
         boolean isOld =
                 epoch <= putOut.getOrDefault(memberId, -1) || hasJoinedSince(memberId, epoch);
         if (((isSentAway && isTooSoon) || isMissed) && isMember(memberId) && !isOld) {
             throw violation(
-                    "the coordinator of epoch %s sends %s of epoch %s away with %s"
+                    "the coordinator of epoch %s wrongly rejected member %s of epoch %s with %s"
                             .formatted(term == null ? -1 : term.epoch, memberId, epoch, error));
         }
     }
 
-    /// Whether it is in the first epoch of a new membership, which is later than `epoch`.
+    /// Returns whether the member has rejoined, and is in its first epoch since then, which is
+    /// later than `epoch`.
     private boolean hasJoinedSince(String memberId, int epoch) {
         var known = metadata.newest().consumerGroup(group);
         var member = known == null ? null : known.members().get(memberId);

@@ -11,13 +11,15 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What a member of KIP-848 reports to its coordinator. As Kafka's clients do, it says everything
-/// at first and after anything that went wrong, and otherwise only what has changed.
+/// Sends the `ConsumerGroupHeartbeat` requests (KIP-848) of one member. Like Kafka's clients, it
+/// sends all fields in the first request and after an error, and otherwise only the fields that
+/// have changed.
 final class Reports {
     private final SimGroup<?> group;
     private final SimProcess member;
 
-    /// What the coordinator has heard that the member owns; null when it is to hear everything.
+    /// The owned partitions that were last sent, or null if the next request must contain all
+    /// fields.
     private @Nullable Set<PartitionId> told;
 
     Reports(SimGroup<?> group, SimProcess member) {
@@ -50,7 +52,7 @@ final class Reports {
                 answered);
     }
 
-    /// @param epoch whether it means to come back
+    /// @param epoch the member epoch that indicates a permanent or a temporary leave
     void leave(int epoch) {
         send(
                 new Heartbeat(

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
-/// What a member of the classic protocol asks its coordinator.
+/// Sends the `JoinGroup`, `SyncGroup`, `Heartbeat` and `LeaveGroup` requests of a classic protocol
+/// member.
 final class Requests {
     static final String PROTOCOL = "range";
     private static final String PROTOCOL_TYPE = "consumer";
@@ -104,7 +105,7 @@ final class Requests {
                 alive -> answered.accept(alive.error()));
     }
 
-    /// Waits for no answer.
+    /// Sends a leave request and ignores the response.
     void leave() {
         var leaver = new Leaver(member.memberId(), member.instance(), "");
         ask(

@@ -6,12 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// A group as the metadata has it, whichever protocol it speaks.
+/// A protocol-independent view of a group in the metadata.
 ///
-/// @param epoch or generation; 0 where there is no group
-/// @param owned what each member may read, by its id
-/// @param epochs in which each of them is
-/// @param isClassic a member that was told to let go reads on for a while, and that is not saved
+/// @param epoch the group epoch or generation, or 0 if the group does not exist
+/// @param owned the partitions that each member may consume, by member ID
+/// @param epochs the epoch of each member, by member ID
+/// @param isClassic whether this is a classic group, which does not persist the partitions that a
+///     member has yet to revoke
 record SavedGroup(
         int epoch,
         Map<String, Set<PartitionId>> owned,
@@ -46,7 +47,7 @@ record SavedGroup(
         return owned.containsKey(memberId);
     }
 
-    /// Whether a member may commit for a partition.
+    /// Returns whether the member may commit an offset for the partition.
     boolean admits(String memberId, PartitionId partition) {
         return hasMember(memberId)
                 && (owned.get(memberId).contains(partition)

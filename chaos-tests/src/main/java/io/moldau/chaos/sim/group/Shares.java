@@ -18,9 +18,11 @@ import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 
-/// What classic consumers tell one another of the partitions that they read, in Kafka's own form.
+/// A cooperative round-robin assignor for classic protocol members. It encodes subscriptions and
+/// assignments in Kafka's consumer protocol format.
 final class Shares {
-    /// Two topics, so that there is more to hand over. Offsets are committed for the first.
+    /// The subscribed topics. There are two so that more partitions move. Offsets are committed
+    /// only for the first.
     static final List<String> TOPICS = List.of(Mix.TOPIC, Mix.GROUPS_TOPIC);
 
     private static final short VERSION = 1;
@@ -86,7 +88,8 @@ final class Shares {
         numbers.forEach(number -> partitions.add(new PartitionId(id, number)));
     }
 
-    /// Shares everything out. What another member reads still is nobody's for now.
+    /// Assigns all partitions. A partition that another member still owns stays unassigned in this
+    /// generation.
     Map<String, ByteString> of(List<JoinedMember> members) {
         var readers = new HashMap<PartitionId, String>();
         for (var member : members) {

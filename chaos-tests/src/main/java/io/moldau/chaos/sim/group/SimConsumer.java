@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A consumer as a client of KIP-848 has it: reports, takes what it is told to read, goes on from
-/// where its group is, commits, and lets go in its own time of what it is not to read any more. It
-/// believes what it is told.
+/// A member that uses the consumer protocol (KIP-848). It sends heartbeats, consumes its assigned
+/// partitions from the committed offsets, commits, and revokes partitions after a random delay. It
+/// trusts the coordinator's responses.
 ///
-/// One object is one process: after a crash another one takes its place.
+/// An instance represents one process, and is replaced after a crash.
 final class SimConsumer extends SimReader {
     private final Reports reports;
     private int epoch = Heartbeat.JOINING;
@@ -29,9 +29,9 @@ final class SimConsumer extends SimReader {
         reports = new Reports(group, this);
     }
 
-    // ---- for others ----
+    // ---- accessors ----
 
-    /// It makes its id itself (KIP-1082).
+    /// The member generates its own ID (KIP-1082).
     @Override
     String memberId() {
         return process();
@@ -42,11 +42,11 @@ final class SimConsumer extends SimReader {
         return epoch;
     }
 
-    // ---- the loop ----
+    // ---- poll loop ----
 
     @Override
     void act() {
-        // One that wakes up late may commit first, and learn only then what it has missed.
+        // A member that resumes after a pause may commit before it learns of a rebalance.
         boolean commitsFirst = luck.chance(0.5);
         if (commitsFirst) {
             commit();
@@ -74,7 +74,7 @@ final class SimConsumer extends SimReader {
         reports.leave(comesBack ? Heartbeat.AWAY : Heartbeat.LEAVING);
     }
 
-    // ---- what it reads ----
+    // ---- heartbeats and assignment ----
 
     private void beat() {
         if (!beating) {
@@ -97,9 +97,9 @@ final class SimConsumer extends SimReader {
         }
     }
 
-    /// Puts everything down and joins again.
+    /// Revokes all partitions and rejoins with the next heartbeat.
     private void beginAnew() {
-        note("is put out of epoch", epoch);
+        note("is fenced in epoch", epoch);
         epoch = Heartbeat.JOINING;
         putDownAll();
         reports.tellAllAgain();
@@ -110,7 +110,8 @@ final class SimConsumer extends SimReader {
         switch (error) {
             case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE -> contact.close();
             case UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH -> beginAnew();
-            // Its clients take these for the end; whoever looks after them starts another one.
+            // These errors are fatal for Kafka's clients. The application then starts a new
+            // process.
             case FENCED_INSTANCE_ID, GROUP_ID_NOT_FOUND -> crash();
             case UNRELEASED_INSTANCE_ID -> reports.tellAllAgain();
             default -> throw group.unexpected(process(), error);

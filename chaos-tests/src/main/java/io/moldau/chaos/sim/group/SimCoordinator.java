@@ -23,8 +23,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Production's group coordinator on one node, on shards without threads, above the metadata as
-/// this node itself has applied it: every node decides every command.
+/// Runs the production group coordinator on one node, on shards without threads. It uses its own
+/// metadata state, to which it applies every command, as each real node does.
 final class SimCoordinator implements NodePart {
     private static final int SHARDS = 2;
 
@@ -62,7 +62,7 @@ final class SimCoordinator implements NodePart {
         return applied;
     }
 
-    // ---- the node's life ----
+    // ---- node lifecycle ----
 
     @Override
     public void onStart() {
@@ -95,7 +95,8 @@ final class SimCoordinator implements NodePart {
         published(before);
     }
 
-    /// What another node has, in the place of what this one has missed.
+    /// Replaces the metadata state with another node's snapshot, instead of applying the missed
+    /// commands.
     void jump(MetadataState snapshot, int index) {
         var before = store == null ? state.image() : store.image();
         state = snapshot;
@@ -133,13 +134,13 @@ final class SimCoordinator implements NodePart {
         }
     }
 
-    // ---- what clients ask ----
+    // ---- client requests ----
 
-    /// Hands something to the coordinator. What comes of it is told in an event of its own, so that
-    /// no failure is caught on the way; by then the group may be coordinated in another epoch.
+    /// Calls the coordinator. The result is delivered as a separate event, so that the future
+    /// cannot swallow a violation. The coordinator epoch may have changed by then.
     ///
-    /// @param reply gets the term in which it was answered as well; null where another node is to
-    ///   be asked
+    /// @param reply receives the response and the epoch state in which it was produced, which is
+    ///     null if this node was not the coordinator
     <T> void ask(
             String group,
             Request<T> request,
@@ -168,14 +169,14 @@ final class SimCoordinator implements NodePart {
         }
     }
 
-    /// One call of the coordinator.
+    /// One call to the coordinator.
     interface Request<T> {
         CompletableFuture<T> of(GroupCoordinator coordinator);
     }
 
-    /// As the handler of `OffsetFetch` does it.
+    /// Fetches a group's offsets as the `OffsetFetch` handler does.
     ///
-    /// @param reply gets null where another node is to be asked
+    /// @param reply receives null if the client must rediscover the coordinator
     void fetchOffsets(String group, @Nullable Consumer<CommittedOffsets> reply) {
         if (coordinator == null) {
             return;
@@ -198,7 +199,7 @@ final class SimCoordinator implements NodePart {
                                                 }));
     }
 
-    /// The group as it is here, if it is; for people.
+    /// Describes the group for a failure message, if this node is its coordinator.
     Optional<String> view(String group) {
         if (coordinator == null || !coordinator.coordinates(group)) {
             return Optional.empty();
@@ -208,14 +209,14 @@ final class SimCoordinator implements NodePart {
         return Optional.of("node %s: %s".formatted(node.id(), described.getNow(Optional.empty())));
     }
 
-    // ---- whom it coordinates, for the judge ----
+    // ---- coordinator epochs, for the checkers ----
 
-    /// A time of coordinating one group.
+    /// The state of one coordinator epoch of a group on this node.
     static final class Term {
         final int epoch;
         final long sinceMs;
 
-        /// False once anybody has joined or left: then generations may change.
+        /// False once a join or leave request has arrived, after which the generation may change.
         boolean quiet = true;
 
         Term(int epoch, long sinceMs) {
@@ -244,7 +245,7 @@ final class SimCoordinator implements NodePart {
         return terms.get(group);
     }
 
-    /// What production's coordinator sees of the metadata.
+    /// The metadata store that the production coordinator uses.
     private final class Store implements MetadataStore {
         private final long life = node.life();
 
@@ -277,7 +278,7 @@ final class SimCoordinator implements NodePart {
                 return;
             }
             if (outcome == null) {
-                waiting.completeExceptionally(new IllegalStateException("nobody knows"));
+                waiting.completeExceptionally(new IllegalStateException("metadata request timed out; the outcome is unknown"));
             } else {
                 waiting.complete(outcome);
             }
@@ -285,7 +286,7 @@ final class SimCoordinator implements NodePart {
         }
     }
 
-    /// The coordinators of a cluster, for whoever looks for one.
+    /// Creates a coordinator on each node, and returns them in node ID order.
     static List<SimCoordinator> of(SimCluster cluster, GroupSettings settings, GroupJudge judge) {
         var all =
                 cluster.nodes().stream()

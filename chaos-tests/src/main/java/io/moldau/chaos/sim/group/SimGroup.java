@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// A group: the processes that are its members, one after the other in each place, and what the
-/// judge hears of its offsets. What members say to their coordinator is each protocol's own.
+/// A simulated group. It has a fixed number of member slots, replaces members that have stopped,
+/// and passes offset responses to the checker. Subclasses implement the group protocol.
 abstract class SimGroup<M extends SimProcess> {
     final List<M> members = new ArrayList<>();
     private final SimCluster cluster;
@@ -33,7 +33,7 @@ abstract class SimGroup<M extends SimProcess> {
     private int processes;
     private long lastSerial;
 
-    /// @param luck the group's own
+    /// @param luck the random source of this group
     SimGroup(
             String name,
             int number,
@@ -50,7 +50,7 @@ abstract class SimGroup<M extends SimProcess> {
         lastSerial = number * 1_000_000L;
     }
 
-    /// Its first members come, and somebody who watches it.
+    /// Starts the initial members and an offset monitor.
     void begin() {
         boolean isStatic = luck.chance(0.3);
         int size = 1 + luck.below(4);
@@ -70,7 +70,7 @@ abstract class SimGroup<M extends SimProcess> {
                 new Luck(cluster.mix().seed(), 50_000 + process.hashCode()));
     }
 
-    /// Whoever is gone is replaced sooner or later.
+    /// Replaces stopped members after a random delay.
     private void keep() {
         for (int place = 0; place < members.size(); place++) {
             if (members.get(place).isGone() && luck.chance(0.4)) {
@@ -80,19 +80,20 @@ abstract class SimGroup<M extends SimProcess> {
         cluster.timeline().in(luck.between(20, 400), this::keep);
     }
 
-    // ---- what is each protocol's own ----
+    // ---- protocol-specific behavior ----
 
     abstract M member(Optional<String> instance, String process, Luck ofProcess);
 
-    /// In whose name `coordinator` takes a commit to be.
+    /// Returns the member ID and generation that `coordinator` uses to validate a commit.
     abstract Committer committer(SimCoordinator coordinator, String memberId, int generation);
 
-    /// A member of the classic protocol asks something.
+    /// Called when a coordinator receives a classic protocol request.
     void onRequest(SimCoordinator coordinator, Class<? extends GroupAnswer> type) {}
 
-    /// And is answered.
+    /// Called when a coordinator responds to a classic protocol request.
     ///
-    /// @param term in which the coordinator answers; null when it says that it is none
+    /// @param term the state of the responding coordinator, or null if the node is not the
+    ///     coordinator
     abstract void onAnswer(
             SimCoordinator coordinator,
             @Nullable Term term,
@@ -100,9 +101,10 @@ abstract class SimGroup<M extends SimProcess> {
             Asking<?> asking,
             GroupAnswer given);
 
-    /// A member that heartbeats or commits is told whether it may go on.
+    /// Called with the error code of a heartbeat or commit response.
     ///
-    /// @param term in which the coordinator answers; null when it says that it is none
+    /// @param term the state of the responding coordinator, or null if the node is not the
+    ///     coordinator
     abstract void onTold(
             SimCoordinator coordinator,
             @Nullable Term term,
@@ -110,14 +112,14 @@ abstract class SimGroup<M extends SimProcess> {
             int generation,
             Errors error);
 
-    /// A member is about to say goodbye.
+    /// Called before a member sends its leave request.
     void onLeaving(String memberId) {}
 
-    /// What is still to come until all members own their share, and have committed since `sinceMs`;
-    /// null when nothing is.
+    /// Describes an unmet liveness condition, or returns null if all members own their assignments
+    /// and have committed since `sinceMs`.
     abstract @Nullable String unfinished(long sinceMs);
 
-    // ---- facts ----
+    // ---- accessors ----
 
     Surroundings surroundings() {
         return new Surroundings(name, cluster, pace);
@@ -155,18 +157,18 @@ abstract class SimGroup<M extends SimProcess> {
         members.forEach(SimProcess::resume);
     }
 
-    /// The group as each node sees it that coordinates it or believes to.
+    /// Describes the group on each node that considers itself its coordinator.
     List<String> views() {
         return coordinators.stream().flatMap(each -> each.view(name).stream()).toList();
     }
 
     Violation unexpected(String process, Errors error) {
-        return new Violation("member %s of %s is told %s".formatted(process, name, error));
+        return new Violation("member %s of group %s received the unexpected error %s".formatted(process, name, error));
     }
 
-    // ---- what the judge hears ----
+    // ---- checker callbacks ----
 
-    /// @return what the client is told
+    /// Reports the acknowledged offsets to the checker, and returns the error code for the client.
     Errors onCommitted(CommitOffsets command, Outcome outcome) {
         if (outcome instanceof Outcome.Refused(var error, _)) {
             return error;
@@ -184,7 +186,7 @@ abstract class SimGroup<M extends SimProcess> {
         return gone.isEmpty() ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
-    /// Offsets by partition, once the judge has seen them.
+    /// Checks the fetched offsets and returns them by partition.
     Map<Integer, Long> read(CommittedOffsets offsets, long[] known) {
         judge.onRead(name, known, offsets);
         var read = new HashMap<Integer, Long>();

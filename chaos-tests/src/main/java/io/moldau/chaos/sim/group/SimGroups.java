@@ -87,7 +87,8 @@ public final class SimGroups {
         }
     }
 
-    /// Now and then offsets expire soon after their group has no members any more.
+    /// Returns the coordinator settings. In some scenarios, offsets expire soon after their group
+    /// becomes empty.
     private static GroupSettings settings(Mix mix, Pace ofConsumers) {
         var luck = new Luck(mix.seed(), 15);
         boolean expires = mix.expiresOffsets();
@@ -108,19 +109,19 @@ public final class SimGroups {
                         Assignors.ALL));
     }
 
-    /// Commits that were answered.
+    /// Returns the number of acknowledged offset commits.
     public long acknowledgedCommits() {
         return judge.acknowledged();
     }
 
-    /// How often a node began to coordinate a group.
+    /// Returns how many times a node became the coordinator of a group.
     public long takeovers() {
         return judge.takeovers();
     }
 
     // ---- faults ----
 
-    /// The node that coordinates one of the groups, if there is one.
+    /// Returns the coordinator node of a random group, or null if that group has none.
     public @Nullable SimNode coordinator(Luck luck) {
         var group = groups.get(luck.below(groups.size()));
         var seat = CoordinatorSeat.of(group.name(), cluster.metadata().newest()).orElseThrow();
@@ -140,7 +141,7 @@ public final class SimGroups {
         }
     }
 
-    /// Gives a node what the one has that is furthest.
+    /// Installs a snapshot of the most advanced node's metadata on the given node.
     public void jump(SimNode node) {
         SimCoordinator newest = null;
         for (var coordinator : coordinators) {
@@ -155,7 +156,7 @@ public final class SimGroups {
             var state = new MetadataState();
             read(written, state);
             if (!Arrays.equals(written, written(state))) {
-                throw new Violation("a snapshot holds something else than was written");
+                throw new Violation("the metadata state changed in a snapshot round trip");
             }
             int index = newest.applied();
             coordinators.get(node.id() - 1).jump(state, index);
@@ -181,14 +182,14 @@ public final class SimGroups {
         }
     }
 
-    // ---- the end ----
+    // ---- final checks ----
 
     public void heal() {
         healedMs = cluster.timeline().nowMs();
         groups.forEach(SimGroup::resume);
     }
 
-    /// What is still to come until all groups are stable; null when nothing is.
+    /// Describes a group that is not stable yet, or returns null if all groups are.
     public @Nullable String unfinished() {
         for (var group : groups) {
             var unfinished = group.unfinished(healedMs);
@@ -199,7 +200,8 @@ public final class SimGroups {
         return null;
     }
 
-    /// Every node has decided every command alike.
+    /// Checks that all up-to-date nodes have identical metadata, and that it contains the
+    /// acknowledged commits.
     public void checkStates() {
         byte[] expected = null;
         for (var coordinator : coordinators) {
@@ -207,7 +209,7 @@ public final class SimGroups {
                 var written = written(coordinator.state());
                 if (expected != null && !Arrays.equals(expected, written)) {
                     throw new Violation(
-                            "node %s has other metadata than the others"
+                            "the metadata of node %s differs from that of the other nodes"
                                     .formatted(coordinator.node().id()));
                 }
                 expected = written;

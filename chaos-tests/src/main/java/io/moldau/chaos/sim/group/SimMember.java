@@ -17,14 +17,14 @@ import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 
-/// A consumer as a classic client has it: finds the coordinator, joins, assigns if it is the
-/// leader, takes its partitions, reads where they are, goes on from there, commits and heartbeats.
-/// It believes what it is told, and when nobody answers it asks again.
+/// A member of a classic group. It finds the coordinator, joins, computes the assignment if it is
+/// the leader, fetches the committed offsets of its partitions, and then commits and sends
+/// heartbeats. It trusts the coordinator's responses, and retries requests that time out.
 ///
-/// One object is one process: after a crash another one takes its place.
+/// An instance represents one process, and is replaced after a crash.
 final class SimMember extends SimProcess {
     private enum Stage {
-        /// Has no part in a generation.
+        /// Not part of any generation.
         OUTSIDE,
         JOINING,
         SYNCING,
@@ -42,7 +42,7 @@ final class SimMember extends SimProcess {
     private String memberId = "";
     private int generation = -1;
 
-    /// Of taking part. What is answered to an earlier one is no news.
+    /// Counts the join attempts. Responses that belong to an earlier attempt are ignored.
     private int attempt;
 
     private byte[] owned = NOTHING;
@@ -63,7 +63,7 @@ final class SimMember extends SimProcess {
         return ByteString.copyFrom(MessageUtil.toVersionPrefixedByteBuffer((short) 1, data));
     }
 
-    // ---- for others ----
+    // ---- accessors ----
 
     @Override
     String memberId() {
@@ -79,16 +79,16 @@ final class SimMember extends SimProcess {
         return owned;
     }
 
-    /// It owns what it was given, and has committed since then.
+    /// Returns whether the member owns its assignment and has committed after the given time.
     boolean isSettledSince(long ms) {
         return !isGone() && stage == Stage.OWNING && (owned.length == 0 || committedSinceMs > ms);
     }
 
-    // ---- the loop ----
+    // ---- poll loop ----
 
     @Override
     void act() {
-        // One that wakes up late may commit first, and learn only then what it has missed.
+        // A member that resumes after a pause may commit before it learns of a rebalance.
         boolean commitsFirst = luck.chance(0.5);
         if (commitsFirst) {
             goOn();
@@ -168,7 +168,7 @@ final class SimMember extends SimProcess {
         }
     }
 
-    /// Others at every generation, so that partitions move.
+    /// Computes an assignment that rotates with the generation, so that partitions move.
     private Map<String, ByteString> assignments(List<JoinedMember> members) {
         var ids = members.stream().map(JoinedMember::memberId).sorted(Comparator.naturalOrder());
         var sorted = ids.toList();
@@ -220,7 +220,7 @@ final class SimMember extends SimProcess {
     private void commit() {
         var topic = cluster.metadata().newest().topic(Mix.TOPIC);
         if (topic == null) {
-            return; // It is being made again.
+            return; // The topic is being recreated.
         }
         committing = true;
         long sinceMs = cluster.timeline().nowMs();
@@ -264,12 +264,12 @@ final class SimMember extends SimProcess {
             case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE -> contact.close();
             case FENCED_INSTANCE_ID -> crash();
             case UNKNOWN_MEMBER_ID -> {
-                note("is unknown", generation);
+                note("is an unknown member in generation", generation);
                 memberId = "";
                 rejoin();
             }
             case ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS -> rejoin();
-            case UNKNOWN_TOPIC_OR_PARTITION -> {} // It is being made again.
+            case UNKNOWN_TOPIC_OR_PARTITION -> {} // The topic is being recreated.
             default -> throw requests.unexpected(error);
         }
     }

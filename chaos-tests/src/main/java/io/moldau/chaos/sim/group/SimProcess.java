@@ -4,8 +4,8 @@ import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.Luck;
 import java.util.Optional;
 
-/// A process that is a member of a group, whatever protocol it speaks: it does something again and
-/// again, stands still, and ends with or without a word. After that another one takes its place.
+/// A process that is a group member, in either protocol. It polls periodically, may pause, and ends
+/// by leaving the group or by crashing. A new instance then replaces it.
 abstract class SimProcess implements Contact.User {
     final SimCluster cluster;
     final Luck luck;
@@ -16,7 +16,7 @@ abstract class SimProcess implements Contact.User {
     private long pausedUntilMs;
     private boolean gone;
 
-    /// @param process unlike that of any other process in this simulation
+    /// @param process a name that is unique in the simulation
     SimProcess(Surroundings around, Optional<String> instance, String process, Luck luck) {
         this.cluster = around.cluster();
         this.instance = instance;
@@ -27,16 +27,16 @@ abstract class SimProcess implements Contact.User {
         cluster.timeline().in(luck.between(0, 100), this::tick);
     }
 
-    /// What it does whenever it is its time, with a coordinator to talk to.
+    /// Runs one iteration of the poll loop. Called only while connected to a coordinator.
     abstract void act();
 
-    /// Says that it leaves, and waits for no answer.
+    /// Sends a leave request without waiting for the response.
     abstract void sayGoodbye();
 
-    /// As its coordinator knows it; empty before it does.
+    /// Returns the member ID, or an empty string if none has been assigned yet.
     abstract String memberId();
 
-    /// The generation or epoch that it takes part in.
+    /// Returns the member's generation or member epoch.
     abstract int generation();
 
     Optional<String> instance() {
@@ -83,9 +83,9 @@ abstract class SimProcess implements Contact.User {
         }
     }
 
-    /// Without a word.
+    /// Stops the process without leaving the group.
     void crash() {
-        note("is gone", 0);
+        note("crashes", 0);
         gone = true;
         contact.close();
     }

@@ -12,30 +12,31 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A consumer that may read what it is told, goes on from where its group is, and commits. How it
-/// is told is each protocol's own.
+/// A member of a [ConsumerSimGroup]. It consumes its assigned partitions from the committed
+/// offsets, and commits. Subclasses implement the protocol that delivers the assignment.
 abstract class SimReader extends SimProcess {
     final SimGroup<?> group;
     private final BiConsumer<SimReader, PartitionId> onTaken;
     private final OffsetRequests offsets;
 
-    /// What it was told last that it may read.
+    /// The latest assignment.
     private Set<PartitionId> assigned = Set.of();
 
-    /// What it reads.
+    /// The partitions that the member consumes, including those that it has yet to revoke.
     private final Set<PartitionId> owned = new HashSet<>();
 
-    /// Where it is, once it has asked.
+    /// The position in each partition whose committed offset has been fetched.
     private final Map<PartitionId, Long> positions = new HashMap<>();
 
-    /// How often it has begun to read something. Offsets that it asked for before are no news.
+    /// Counts partition acquisitions. An offset fetch that was sent before the latest acquisition
+    /// is ignored.
     private int beginnings;
 
     private boolean reading;
     private boolean committing;
     private long committedSinceMs = -1;
 
-    /// @param onTaken is told when it begins to read a partition
+    /// @param onTaken called when the member starts to consume a partition
     SimReader(
             SimGroup<?> group,
             BiConsumer<SimReader, PartitionId> onTaken,
@@ -52,7 +53,8 @@ abstract class SimReader extends SimProcess {
         return owned;
     }
 
-    /// It reads what it was given, and has committed since then.
+    /// Returns whether the member consumes exactly its assignment and has committed after the given
+    /// time.
     boolean isSettledSince(long ms) {
         return !isGone()
                 && owned.equals(assigned)
@@ -66,10 +68,10 @@ abstract class SimReader extends SimProcess {
         committing = false;
     }
 
-    // ---- what it reads ----
+    // ---- assignment ----
 
     void take(Set<PartitionId> told) {
-        note("may read " + told.size() + " partitions in epoch", generation());
+        note("is assigned " + told.size() + " partitions in epoch", generation());
         assigned = told;
         for (var partition : told) {
             if (owned.add(partition)) {
@@ -79,11 +81,11 @@ abstract class SimReader extends SimProcess {
         }
     }
 
-    /// @return whether it read something that it is not to read any more
+    /// Revokes the partitions that are no longer assigned, and returns whether there were any.
     boolean letGo() {
         boolean had = owned.retainAll(assigned);
         if (had) {
-            note("lets go, and keeps", owned.size());
+            note("revokes partitions and keeps", owned.size());
             positions.keySet().retainAll(assigned);
         }
         return had;
@@ -96,7 +98,7 @@ abstract class SimReader extends SimProcess {
 
     // ---- offsets ----
 
-    /// Asks where its group is, if it has begun to read something.
+    /// Fetches the committed offsets if an owned partition has no position yet.
     void read() {
         if (reading || positions.size() >= owned.size()) {
             return;
@@ -152,7 +154,7 @@ abstract class SimReader extends SimProcess {
                 });
     }
 
-    /// What is behind a refused commit is told with the next report or heartbeat.
+    /// Returns whether a commit error can be ignored, because the next heartbeat reports its cause.
     private static boolean isToldByReports(Errors error) {
         return error == Errors.STALE_MEMBER_EPOCH
                 || error == Errors.UNKNOWN_MEMBER_ID

@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A member of the classic protocol in a group that moves to the other one and back. It joins when
-/// it is told to, assigns where it leads, and reads what it is given.
+/// A classic protocol member of a group that migrates between the protocols. It rejoins when the
+/// coordinator requests it, computes the assignment if it is the leader, and consumes its assigned
+/// partitions.
 ///
-/// Either it stops reading before it joins, or it reads on, says what it has, and joins once more
-/// when it has let go of what it is not to have any more (KIP-429). The latter is not for static
-/// members: one that dies before it has let go is succeeded by one that need not, and nobody joins
-/// again.
+/// An eager member revokes all partitions before it joins. A cooperative member (KIP-429) keeps
+/// consuming, reports its owned partitions, and rejoins after it has revoked those that are no
+/// longer assigned. Static members are always eager: if one crashed before revoking, its
+/// replacement would have nothing to revoke, and no member would trigger the second rebalance.
 final class SimVeteran extends SimReader {
     private enum Stage {
         OUTSIDE,
@@ -33,7 +34,7 @@ final class SimVeteran extends SimReader {
     private String memberId = "";
     private int generation = -1;
 
-    /// Of taking part. What is answered to an earlier one is no news.
+    /// Counts the join attempts. Responses that belong to an earlier attempt are ignored.
     private int attempt;
 
     private boolean beating;
@@ -66,11 +67,11 @@ final class SimVeteran extends SimReader {
         return stage == Stage.INSIDE && super.isSettledSince(ms);
     }
 
-    // ---- the loop ----
+    // ---- poll loop ----
 
     @Override
     void act() {
-        // One that wakes up late may commit first, and learn only then what it has missed.
+        // A member that resumes after a pause may commit before it learns of a rebalance.
         boolean commitsFirst = luck.chance(0.5);
         if (commitsFirst) {
             commitIfInside();
@@ -93,7 +94,8 @@ final class SimVeteran extends SimReader {
         read();
     }
 
-    /// As Kafka's clients do: none commits between two generations, though it reads on.
+    /// Like Kafka's clients, the member does not commit during a rebalance, even if it keeps
+    /// consuming.
     private void commitIfInside() {
         if (stage == Stage.INSIDE) {
             commit();
@@ -192,7 +194,7 @@ final class SimVeteran extends SimReader {
             case FENCED_INSTANCE_ID -> crash();
             case REBALANCE_IN_PROGRESS -> rejoin();
             case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION -> {
-                note("is put out of generation", generation);
+                note("is fenced in generation", generation);
                 memberId = error == Errors.UNKNOWN_MEMBER_ID ? "" : memberId;
                 putDownAll();
                 rejoin();

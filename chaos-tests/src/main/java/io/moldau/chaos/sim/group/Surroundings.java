@@ -2,7 +2,7 @@ package io.moldau.chaos.sim.group;
 
 import io.moldau.chaos.sim.cluster.SimCluster;
 
-/// What a group's member knows of where it is.
+/// The group and cluster that a simulated member belongs to.
 ///
-/// @param group its name
+/// @param group the group ID
 record Surroundings(String group, SimCluster cluster, Pace pace) {}

@@ -1,12 +1,12 @@
-/// Consumer groups in the simulation.
+/// Simulated consumer groups.
 ///
-/// What lives here: production's group coordinator on every simulated node, with the metadata as
-/// that node has applied it; members of either protocol that join, heartbeat, commit, crash and
-/// pause; the judges of owners, generations and committed offsets. What it may touch:
+/// Each node runs the production group coordinator on the metadata that the node has applied.
+/// Members of the classic and the consumer protocol join, heartbeat, commit, crash and pause.
+/// Checkers verify partition ownership, generations and committed offsets. This package uses
 /// `broker.group` and `sim.cluster`.
 ///
-/// Requests and answers are the coordinator's own events; the handlers that decode them, and Ratis
-/// below the metadata, are not here.
+/// Requests and responses are the coordinator's own event types. The request handlers that decode
+/// them, and Ratis, are not part of the simulation.
 @NullMarked
 package io.moldau.chaos.sim.group;
 

@@ -9,7 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
-/// What was ever committed in one partition, and what its clients were told.
+/// Models one partition: all records that were ever committed, and the acknowledgements that
+/// clients received.
 final class Ledger {
     private final int partition;
     private final Mix mix;
@@ -42,7 +43,7 @@ final class Ledger {
         return acknowledged.size();
     }
 
-    /// A topic that nothing is known of yet.
+    /// Resets the model for a newly created topic.
     void begin(Uuid newTopic) {
         topic = newTopic;
         committedEnd = 0;
@@ -54,29 +55,32 @@ final class Ledger {
         checkedTo.clear();
     }
 
-    /// Somebody leads whom nobody had to be asked about; what he has is the truth once he begins.
+    /// Called after an unclean election. The new leader's log becomes authoritative once that
+    /// leader is active.
     void onUncleanElection(int leaderEpoch) {
         uncleanEpoch = leaderEpoch;
         awaitsEpoch = true;
     }
 
-    /// Whether nobody knows yet what an unclean election has left.
+    /// Returns whether the records that survived an unclean election are still unknown.
     boolean isInDoubt() {
         return awaitsEpoch;
     }
 
-    /// False for a replica of a former topic, or from before an unclean election: what it says and
-    /// does is of no consequence.
+    /// Returns false for a replica of a deleted topic, or in an epoch before the last unclean
+    /// election. The state of such a replica is not checked.
     boolean counts(ReplicaView replica) {
         return replica.isOfToday() && !awaitsEpoch && replica.leaderEpoch() >= uncleanEpoch;
     }
 
-    /// The replica's disk may have changed under it.
+    /// Makes the next check cover the replica's whole log, because its data on disk may have
+    /// changed.
     void forget(ReplicaView replica) {
         checkedTo.remove(replica);
     }
 
-    /// Returns whether more is committed than was known.
+    /// Checks the replica's records below `offset`, and returns whether the committed end offset
+    /// advanced.
     boolean commit(ReplicaView replica, long offset) {
         long from = Math.max(replica.logStartOffset(), checkedTo.getOrDefault(replica, 0L));
         for (long at = Math.min(from, offset); at < offset; at++) {
@@ -99,7 +103,7 @@ final class Ledger {
         long record = replica.record(at);
         int epoch = replica.epoch(at);
         if (record == Shadow.ILLEGIBLE && at < committedEnd && committed[at] != Shadow.ILLEGIBLE) {
-            return; // Whoever wants it finds out, and asks another replica.
+            return; // A reader detects the corruption and uses another replica.
         }
         if (at >= committedEnd || committed[at] == Shadow.ILLEGIBLE) {
             if (at >= committed.length) {
@@ -112,7 +116,7 @@ final class Ledger {
         }
         unless(
                 committed[at] == record && epochs[at] == epoch,
-                "offset %s of partition %s was %x of epoch %s and is %x of epoch %s on node %s",
+                "committed offset %s of partition %s changed from record %x of epoch %s to %x of epoch %s on node %s",
                 at,
                 partition,
                 committed[at],
@@ -122,12 +126,13 @@ final class Ledger {
                 replica.nodeId());
     }
 
-    /// Below the log start of a leader that was elected uncleanly nobody knows what it had.
+    /// Returns true below the log start offset of an uncleanly elected leader, where its records
+    /// are unknown.
     private boolean isBeyondJudgement(long at) {
         return uncleanEpoch > 0 && at < deletedEnd;
     }
 
-    /// Whether a replica that cuts what it has from `at` on loses what is committed.
+    /// Returns whether truncating the replica to `at` would remove a committed record.
     boolean hasCommitted(ReplicaView replica, long at) {
         return at < Math.min(committedEnd, replica.logEndOffset())
                 && !isBeyondJudgement(at)
@@ -135,17 +140,18 @@ final class Ledger {
                 && epochs[(int) at] == replica.epoch(at);
     }
 
-    /// Somebody wants the records below `offset` to go.
+    /// Called when a client or retention requests the deletion of the records below `offset`.
     void onDeletion(long offset) {
         deletedEnd = Math.max(deletedEnd, offset);
     }
 
-    /// Whoever asked was told that the records below `offset` are gone.
+    /// Called when the deletion of the records below `offset` has been acknowledged.
     void onDeletionAnswered(long offset) {
         goneEnd = Math.max(goneEnd, offset);
     }
 
-    /// From here on the truth is what this leader has, whom nobody had to be asked about.
+    /// Makes the log of an uncleanly elected leader authoritative, and discards the committed
+    /// records that it lacks.
     void believe(ReplicaView leader) {
         awaitsEpoch = false;
         int end = (int) Math.min(committedEnd, leader.logStartOffset());
@@ -166,25 +172,25 @@ final class Ledger {
                 || (record == committed[at] && leader.epoch(at) == epochs[at]);
     }
 
-    /// A leader must have everything.
+    /// Checks that a leader has all committed records, and none whose deletion was acknowledged.
     void checkAll(ReplicaView leader) {
         unless(
                 leader.logStartOffset() >= goneEnd,
-                "deleted records are back: node %s leads partition %s from %s on, deleted to %s",
+                "deleted records reappeared: node %s leads partition %s with log start offset %s, but a deletion up to %s was acknowledged",
                 leader.nodeId(),
                 partition,
                 leader.logStartOffset(),
                 goneEnd);
         unless(
                 leader.logStartOffset() <= deletedEnd,
-                "acknowledged record missing: node %s leads partition %s from %s on, deleted to %s",
+                "acknowledged record missing: node %s leads partition %s with log start offset %s, but records were deleted only up to %s",
                 leader.nodeId(),
                 partition,
                 leader.logStartOffset(),
                 deletedEnd);
         unless(
                 leader.logEndOffset() >= committedEnd,
-                "acknowledged record missing: node %s leads partition %s with %s of %s committed",
+                "acknowledged record missing: node %s leads partition %s with log end offset %s, but records are committed up to %s",
                 leader.nodeId(),
                 partition,
                 leader.logEndOffset(),
@@ -194,7 +200,7 @@ final class Ledger {
         }
     }
 
-    // ---- what clients are told ----
+    // ---- responses to clients ----
 
     void onAcknowledged(Uuid ofTopic, long record, long offset) {
         boolean isThere = offset >= 0 && offset < committedEnd && committed[(int) offset] == record;
@@ -204,14 +210,14 @@ final class Ledger {
         }
         unless(
                 offset >= 0 && offset < committedEnd,
-                "record %x was acknowledged at %s, and %s is committed",
+                "record %x was acknowledged at offset %s, but records are committed only up to %s",
                 record,
                 offset,
                 committedEnd);
         long known = committed[(int) offset];
         unless(
                 known == record || known == Shadow.ILLEGIBLE,
-                "record %x was acknowledged at %s, where %x is",
+                "record %x was acknowledged at offset %s, which holds record %x",
                 record,
                 offset,
                 known);
@@ -224,7 +230,7 @@ final class Ledger {
         }
         unless(
                 offset < committedEnd,
-                "record %x at %s of partition %s was read, and %s is committed",
+                "record %x was fetched at offset %s of partition %s, but records are committed only up to %s",
                 record,
                 offset,
                 partition,
@@ -232,7 +238,7 @@ final class Ledger {
         long known = committed[(int) offset];
         unless(
                 known == record || known == Shadow.ILLEGIBLE,
-                "record %x at %s of partition %s was read, where %x is",
+                "record %x was fetched at offset %s of partition %s, which holds record %x",
                 record,
                 offset,
                 partition,
@@ -245,14 +251,15 @@ final class Ledger {
                         || mix.allowsUncleanElections()
                         || offset < deletedEnd
                         || offset > committedEnd,
-                "a reader at %s of partition %s is out of range, and %s to %s is there",
+                "a fetch at offset %s of partition %s was out of range, but offsets %s to %s exist",
                 offset,
                 partition,
                 deletedEnd,
                 committedEnd);
     }
 
-    /// At the end: every record once, the acknowledged ones where they were said to be.
+    /// The final check: no idempotent record is duplicated, and each acknowledged record is at its
+    /// acknowledged offset.
     void checkOnce() {
         var seen = new HashMap<Long, Long>();
         for (long at = 0; at < committedEnd; at++) {
@@ -260,7 +267,7 @@ final class Ledger {
             var before = seen.put(record, at);
             unless(
                     before == null || !mayBeOnceOnly(record),
-                    "record %x is at %s and at %s of partition %s",
+                    "record %x is duplicated at offsets %s and %s of partition %s",
                     record,
                     before,
                     at,
@@ -269,7 +276,7 @@ final class Ledger {
         acknowledged.forEach((record, offset) ->
                 unless(
                         committed[offset.intValue()] == record,
-                        "acknowledged record missing: %x at %s",
+                        "acknowledged record missing: %x at offset %s",
                         record,
                         offset));
     }

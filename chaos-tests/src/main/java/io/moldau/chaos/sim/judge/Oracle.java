@@ -18,13 +18,15 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Knows what was ever committed, and objects as soon as something contradicts it.
+/// Tracks all committed records, and checks these invariants after each event:
 ///
-/// - What was committed at an offset never changes, whoever says so.
-/// - A new leader has all that was committed, and so has every replica that might be elected.
-/// - No one cuts committed records away.
-/// - The ISR is a part of the replicas; node epochs, leader epochs and partition epochs only grow.
-/// - What a producer was told to be committed is, and once.
+/// - The record at a committed offset never changes, on any replica.
+/// - A new leader has all committed records, and so does every replica that is eligible for
+///   election.
+/// - No replica truncates committed records.
+/// - The ISR is a subset of the assigned replicas. Node epochs, leader epochs and partition epochs
+///   never decrease.
+/// - A record that was acknowledged to a producer is committed exactly once.
 public final class Oracle implements ReplicaView.Watcher {
     private final Mix mix;
     private final Timeline timeline;
@@ -34,10 +36,11 @@ public final class Oracle implements ReplicaView.Watcher {
     private Consumer<ClusterImage> listener = _ -> {};
     private ClusterImage last;
 
-    /// Finds what nodes have.
+    /// Looks up a replica on a node.
     @FunctionalInterface
     public interface Replicas {
-        /// @return null unless the node lives in the life that the metadata knows
+        /// Returns the replica, or null unless the node is running in the incarnation that is
+        /// registered in the metadata.
         @Nullable ReplicaView of(NodeImage node, int partition);
     }
 
@@ -56,7 +59,7 @@ public final class Oracle implements ReplicaView.Watcher {
         return ledgers.get(replica.partition());
     }
 
-    // ---- what replicas do ----
+    // ---- replica events ----
 
     @Override
     public void onStart(ReplicaView replica) {
@@ -72,11 +75,11 @@ public final class Oracle implements ReplicaView.Watcher {
                 partition,
                 offset,
                 () ->
-                        "node %s knows %s committed to %s"
+                        "node %s advances the high watermark of partition %s to %s"
                                 .formatted(replica.nodeId(), partition, offset));
         unless(
                 offset <= replica.logEndOffset(),
-                "node %s says %s is committed and has %s",
+                "node %s has high watermark %s, which exceeds its log end offset %s",
                 replica.nodeId(),
                 offset,
                 replica.logEndOffset());
@@ -97,7 +100,7 @@ public final class Oracle implements ReplicaView.Watcher {
             return;
         }
         if (replica.isReturning() && mix.allowsUncleanElections()) {
-            // It goes on with what it has left: nobody else was there to lead.
+            // No other replica could lead, so this one leads despite its data loss.
             ledger.onUncleanElection(replica.leaderEpoch());
         }
         if (ledger.isInDoubt()) {
@@ -106,7 +109,8 @@ public final class Oracle implements ReplicaView.Watcher {
         ledger.checkAll(replica);
     }
 
-    /// One that follows a leader of the past, and may not be elected, does no harm by what it cuts.
+    /// Checks a truncation. It is harmless if the replica follows a deposed leader and is in
+    /// neither the ISR nor the ELR.
     @Override
     public void onTruncation(ReplicaView replica, long offset) {
         var ledger = ledger(replica);
@@ -120,19 +124,19 @@ public final class Oracle implements ReplicaView.Watcher {
         long at = Math.max(offset, replica.logStartOffset());
         unless(
                 !(matters && ledger.hasCommitted(replica, at)),
-                "node %s cuts partition %s to %s, and %s is committed",
+                "node %s truncated partition %s to offset %s, but records are committed up to %s",
                 id,
                 replica.partition(),
                 offset,
                 ledger.committedEnd());
     }
 
-    /// Somebody wants the records below `offset` to go.
+    /// Called when a client or retention requests the deletion of the records below `offset`.
     public void onDeletion(ReplicaView replica, long offset) {
         ledger(replica).onDeletion(offset);
     }
 
-    /// Whoever asked this leader was told that the records below `offset` are gone.
+    /// Called when this leader has acknowledged the deletion of the records below `offset`.
     public void onDeletionAnswered(ReplicaView replica, Uuid topic, long offset) {
         var ledger = ledger(replica);
         if (topic.equals(ledger.topic()) && ledger.counts(replica)) {
@@ -140,9 +144,9 @@ public final class Oracle implements ReplicaView.Watcher {
         }
     }
 
-    // ---- what the metadata says ----
+    // ---- metadata events ----
 
-    /// @param imageListener hears of every new image, once it is judged
+    /// @param imageListener receives each new image after it has been checked
     public void listen(Consumer<ClusterImage> imageListener) {
         listener = imageListener;
     }
@@ -155,7 +159,7 @@ public final class Oracle implements ReplicaView.Watcher {
             var before = last.node(node.id());
             unless(
                     before == null || before.nodeEpoch() <= node.nodeEpoch(),
-                    "the epoch of node %s went back",
+                    "the node epoch of node %s decreased",
                     node.id());
         }
         last = image;
@@ -166,7 +170,7 @@ public final class Oracle implements ReplicaView.Watcher {
     private void onPartition(int number, ClusterImage image, MetadataCommand command) {
         var topic = image.topic(layout.topicOf(number));
         if (topic == null) {
-            return; // Between two topics of that name.
+            return; // The topic is being recreated.
         }
         var ledger = ledgers.get(number);
         var after = layout.partition(image, number);
@@ -177,13 +181,13 @@ public final class Oracle implements ReplicaView.Watcher {
             unless(
                     after.leaderEpoch() >= before.leaderEpoch()
                             && after.partitionEpoch() >= before.partitionEpoch(),
-                    "epochs of partition %s went back",
+                    "the leader epoch or partition epoch of partition %s decreased",
                     number);
             onElection(number, before, after, command);
         }
         unless(
                 after.replicas().containsAll(after.isr()),
-                "ISR %s is no part of %s",
+                "ISR %s is not a subset of the replicas %s",
                 after.isr(),
                 after.replicas());
     }
@@ -191,11 +195,11 @@ public final class Oracle implements ReplicaView.Watcher {
     private void onElection(
             int number, PartitionImage before, PartitionImage after, MetadataCommand command) {
         int leader = after.leader();
-        // Whom the leader names in sync may succeed it at once.
+        // A replica that the leader adds to the ISR may become the leader in the same command.
         boolean named =
                 command instanceof ChangeIsr change
                         && change.isr().stream().anyMatch(member -> member.nodeId() == leader);
-        // And where nobody is left who has everything, the last leader comes closest (KIP-966).
+        // If no complete replica is left, the last known leader is the best candidate (KIP-966).
         boolean isLast = before.lastKnownElr().contains(leader) && !mix.allowsUncleanElections();
         boolean unclean =
                 leader != PartitionImage.NO_LEADER
@@ -207,14 +211,15 @@ public final class Oracle implements ReplicaView.Watcher {
         if (unclean) {
             unless(
                     mix.allowsUncleanElections(),
-                    "node %s leads partition %s, and was neither in sync nor eligible",
+                    "node %s was elected leader of partition %s, but was in neither the ISR nor the ELR",
                     leader,
                     number);
             ledgers.get(number).onUncleanElection(after.leaderEpoch());
         }
     }
 
-    /// Whoever is in sync or eligible, and alive in the life that the metadata knows.
+    /// Checks that each ISR and ELR member has all committed records, if it is running in its
+    /// registered incarnation.
     private void checkElectable(ClusterImage image) {
         for (int number = 0; number < mix.logs(); number++) {
             if (image.topic(layout.topicOf(number)) == null || ledgers.get(number).isInDoubt()) {
@@ -236,16 +241,16 @@ public final class Oracle implements ReplicaView.Watcher {
         int end = ledger.committedEnd();
         var replica = known == null || end == 0 ? null : replicas.of(known, partition);
         if (replica == null || replica.isAway()) {
-            return; // It will not lead, whoever elects it.
+            return; // An offline replica does not lead, even if it is elected.
         }
         unless(
                 replica.isOfToday(),
-                "node %s may be elected for partition %s and does not know its topic",
+                "node %s is eligible to lead partition %s, but does not have the current topic",
                 id,
                 partition);
         unless(
                 replica.logEndOffset() >= end,
-                "node %s may be elected for partition %s with %s of %s committed",
+                "node %s is eligible to lead partition %s with log end offset %s, but records are committed up to %s",
                 id,
                 partition,
                 replica.logEndOffset(),
@@ -255,7 +260,7 @@ public final class Oracle implements ReplicaView.Watcher {
         }
     }
 
-    // ---- what clients are told ----
+    // ---- responses to clients ----
 
     public void onAcknowledged(int partition, Uuid topic, long record, long offset) {
         timeline.note(
@@ -266,19 +271,19 @@ public final class Oracle implements ReplicaView.Watcher {
                 () ->
                         String.format(
                                 Locale.ROOT,
-                                "record %x of %s is acknowledged at %s",
+                                "record %x of partition %s is acknowledged at offset %s",
                                 record,
                                 partition,
                                 offset));
         ledgers.get(partition).onAcknowledged(topic, record, offset);
     }
 
-    /// A consumer got a record.
+    /// Called when a consumer has received a record.
     public void onRead(int partition, Uuid topic, long offset, long record) {
         ledgers.get(partition).onRead(topic, offset, record);
     }
 
-    /// A consumer is told to begin anew, since nothing is at `offset`.
+    /// Called when a consumer has received `OFFSET_OUT_OF_RANGE` for `offset`.
     public void onOutOfRange(int partition, Uuid topic, long offset) {
         ledgers.get(partition).onOutOfRange(topic, offset);
     }
@@ -287,19 +292,20 @@ public final class Oracle implements ReplicaView.Watcher {
         return ledgers.stream().mapToInt(Ledger::acknowledgedRecords).sum();
     }
 
-    // ---- the end ----
+    // ---- final checks ----
 
-    /// Every record once, the acknowledged ones where they were said to be.
+    /// Checks that no idempotent record is duplicated, and that each acknowledged record is at its
+    /// acknowledged offset.
     public void checkOnce(int partition) {
         ledgers.get(partition).checkOnce();
     }
 
-    /// What the log holds is what was written to it.
+    /// Checks that the log on disk contains the records that were written to it.
     public void checkDisk(ReplicaView replica) {
         var flaw = replica.flaw();
         unless(
                 flaw == null,
-                "node %s, partition %s: on disk %s",
+                "node %s, partition %s: the log on disk differs: %s",
                 replica.nodeId(),
                 replica.partition(),
                 flaw);

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// What the judge sees of one partition on one node: looked at after whatever the node has done, so
-/// that a cut and what comes in its place are never taken for one.
+/// The checker's view of one replica. It is updated after every step of the node, so that a
+/// truncation and the append that follows it are observed separately.
 public final class ReplicaView {
     private static final int NONE = -1;
 
@@ -30,24 +30,24 @@ public final class ReplicaView {
     private boolean damaged;
     private boolean returning;
 
-    /// Hears of what the replica does.
+    /// Receives the observed changes of a replica.
     public interface Watcher {
-        /// The replica's disk may have changed under it.
+        /// Called when the log is opened, replaced or closed. Its data on disk may have changed.
         void onStart(ReplicaView replica);
 
-        /// It cuts what it has from `offset` on.
+        /// Called when the replica has truncated its log to `offset`.
         void onTruncation(ReplicaView replica, long offset);
 
-        /// It begins to lead.
+        /// Called when the replica has become the leader in a new epoch.
         void onEpoch(ReplicaView replica);
 
-        /// It says that what it has below `offset` is committed.
+        /// Called when the replica has advanced its high watermark to `offset`.
         void onCommitted(ReplicaView replica, long offset);
     }
 
-    /// @param partition number of the node's log
-    /// @param topic whose partition it is
-    /// @param newest metadata
+    /// @param partition the log index
+    /// @param topic the name of the partition's topic
+    /// @param newest supplies the latest committed metadata image
     public ReplicaView(
             int nodeId,
             int partition,
@@ -71,23 +71,24 @@ public final class ReplicaView {
         return partition;
     }
 
-    /// Null where the node does not keep the partition.
+    /// Returns the topic ID, or null if the node does not host the partition.
     public @Nullable Uuid topicId() {
         return seen == null ? null : seen.topicId();
     }
 
-    /// Of the topic that there is now, and not of a former one of its name.
+    /// Returns whether the replica belongs to the current topic, and not to a deleted topic with
+    /// the same name.
     public boolean isOfToday() {
         var known = newest.get().topic(topic);
         return known != null && known.id().equals(topicId());
     }
 
-    /// Whether its log is open: only then anything is known of it.
+    /// Returns whether the log is open. Its contents are known only then.
     public boolean isOpen() {
         return log != null;
     }
 
-    /// Null while it is not open.
+    /// Returns the log, or null if it is not open.
     public @Nullable PartitionLog log() {
         return log;
     }
@@ -100,22 +101,23 @@ public final class ReplicaView {
         return seen == null ? NONE : seen.replica().leaderEpoch();
     }
 
-    /// The epoch in which it leads; negative while it does not.
+    /// Returns the epoch in which the replica leads, or a negative value if it is not the leader.
     public int ledEpoch() {
         return leads() ? leaderEpoch() : NONE;
     }
 
-    /// Whether it neither leads nor follows: nobody knows of its disk, or that refuses.
+    /// Returns whether the replica is neither leader nor follower, for example because its disk is
+    /// unregistered or has failed.
     public boolean isAway() {
         return log == null || !(seen.replica().leads() || seen.replica().follows());
     }
 
-    /// Whether the node has given it up, or is about to.
+    /// Returns whether the replica is offline, or is corrupt and about to leave the ISR.
     public boolean hasLost() {
         return isAway() || damaged;
     }
 
-    /// Whether it takes part again with less than it had.
+    /// Returns whether the replica may have lost records through corruption or a reopened log.
     boolean isReturning() {
         return returning;
     }
@@ -140,14 +142,16 @@ public final class ReplicaView {
         return shadow.epoch(offset);
     }
 
-    /// A scrub has found nothing: what was illegible may not be so any more.
+    /// Called after a scrub has found no corruption. Records that were unreadable may be readable
+    /// now.
     public void onScrubbed() {
         if (log != null && shadow.end() == log.logEndOffset()) {
             shadow.readAgain(log);
         }
     }
 
-    /// What is on the disk in the end, if that is not what was written; otherwise null.
+    /// Reads the log again and describes the first record that differs from what was written, or
+    /// returns null if all match.
     @Nullable String flaw() {
         var read = new Shadow();
         read.restart(logStartOffset());
@@ -158,7 +162,7 @@ public final class ReplicaView {
                     || read.epoch(at) != epoch(at)) {
                 return String.format(
                         Locale.ROOT,
-                        "at %s is %x of epoch %s, and %x of epoch %s was written",
+                        "offset %s has record %x of epoch %s, but %x of epoch %s was written",
                         at,
                         read.record(at),
                         read.epoch(at),
@@ -169,17 +173,17 @@ public final class ReplicaView {
         return null;
     }
 
-    /// What the node goes by as the leader.
+    /// Returns the `min.insync.replicas` that the replica uses as the leader.
     public int minIsr() {
         return seen == null ? NONE : seen.replica().view().minIsr();
     }
 
-    /// What its log follows; null while that is not open.
+    /// Returns the log's effective configuration, or null if the log is not open.
     public @Nullable LogConfig logConfig() {
         return log == null ? null : log.config();
     }
 
-    /// The process is gone.
+    /// Called when the process has exited.
     public void onStop() {
         seen = null;
         log = null;
@@ -188,7 +192,7 @@ public final class ReplicaView {
         returning = false;
     }
 
-    @SuppressWarnings("ReferenceEquality") // This very opening of it.
+    @SuppressWarnings("ReferenceEquality") // Detects a reopened partition or log.
     public void look(@Nullable Partition now) {
         if (now != seen) {
             onStop();
@@ -205,10 +209,11 @@ public final class ReplicaView {
     }
 
     private void onOpened(@Nullable PartitionLog open) {
-        returning |= log != null; // Given up, in the middle of its life.
+        returning |= log != null; // The log failed while the process was running.
         log = open;
         watcher.onStart(this);
-        // What a replica remembers is no word of a leader that was elected uncleanly since.
+        // An unclean election may have invalidated the restored high watermark, so it is checked
+        // only in scenarios without unclean elections.
         boolean believes = !world.mix().allowsUncleanElections();
         highWatermark = believes || open == null ? 0 : seen.highWatermark();
         if (open != null) {
@@ -221,7 +226,7 @@ public final class ReplicaView {
         long start = log.logStartOffset();
         long end = log.logEndOffset();
         if (end < shadow.end()) {
-            note(6, end, "cuts");
+            note(6, end, "truncates to offset");
             boolean beginsAnew = start == end;
             if (!beginsAnew && !damaged) {
                 watcher.onTruncation(this, end);
@@ -232,7 +237,7 @@ public final class ReplicaView {
             shadow.restart(start);
         }
         if (end > shadow.end()) {
-            note(5, end, "has");
+            note(5, end, "appends up to offset");
             shadow.follow(log);
         }
         damaged = seen.replica().keeper().damage() != null;
@@ -240,7 +245,8 @@ public final class ReplicaView {
     }
 
     private void onRole() {
-        // What it committed in the moment in which it ceased to lead counts as well.
+        // Also check a high watermark that advanced in the step in which the replica lost its
+        // leadership.
         boolean counts = (!isAway() || ledEpoch != NONE) && !isWordOfThePast();
         int epoch = ledEpoch();
         if (epoch != NONE && epoch != ledEpoch) {
@@ -257,8 +263,8 @@ public final class ReplicaView {
         lastEpoch = leaderEpoch();
     }
 
-    /// Whether what is said to be committed may be so by a leader that an unclean election has
-    /// deposed, and that learns of it only now.
+    /// Returns whether the high watermark may come from a leader that an unclean election has
+    /// deposed, which this replica has only just learned.
     private boolean isWordOfThePast() {
         return world.mix().allowsUncleanElections() && !leads() && leaderEpoch() != lastEpoch;
     }
@@ -270,6 +276,6 @@ public final class ReplicaView {
                         nodeId,
                         partition,
                         number,
-                        () -> "node %s %s %s in %s".formatted(nodeId, verb, number, partition));
+                        () -> "node %s %s %s in partition %s".formatted(nodeId, verb, number, partition));
     }
 }

@@ -8,9 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 
-/// What is in a log, record by record, remembered for the judge, who asks often.
+/// An in-memory copy of the value and leader epoch of each record in a log, for the checker's
+/// frequent lookups.
 final class Shadow {
-    /// Where a bit has flipped, and nobody knows what was there.
+    /// The value of a record that is unreadable because of corruption.
     static final long ILLEGIBLE = -1;
 
     private static final int NO_EPOCH = -1;
@@ -42,8 +43,9 @@ final class Shadow {
         return epochs[(int) (offset - base)];
     }
 
-    /// What the log had from `end` on is gone. That may have been damage which made it illegible
-    /// before, too: so much is read once more.
+    /// Drops the records from `end` onwards. Also drops everything from the first unreadable
+    /// record, so that it is read again: the truncation may have removed the corruption that made
+    /// it unreadable.
     void cut(long end) {
         int kept = Math.clamp(end - base, 0, count);
         count = 0;
@@ -52,8 +54,8 @@ final class Shadow {
         }
     }
 
-    /// Reads once more what was illegible. The damage may have lain before it, and been deleted
-    /// with old records.
+    /// Reads the unreadable records again. The corruption may have been in an earlier batch that
+    /// has since been deleted.
     void readAgain(PartitionLog log) {
         long start = Math.max(base, log.logStartOffset());
         var illegible =
@@ -79,7 +81,7 @@ final class Shadow {
         count++;
     }
 
-    /// Reads what the log has and this has not.
+    /// Reads the records that the log has beyond the end of this cache.
     void follow(PartitionLog log) {
         long end = log.logEndOffset();
         while (end() < end) {
@@ -91,7 +93,7 @@ final class Shadow {
                 add(ILLEGIBLE, epoch);
             }
             if (end() == at) {
-                add(ILLEGIBLE, epoch); // A batch whose own offset has rotted is passed over.
+                add(ILLEGIBLE, epoch); // Skips a batch with a corrupt base offset.
             }
         }
     }
@@ -107,7 +109,7 @@ final class Shadow {
         return copy.flip();
     }
 
-    /// What was found, up to a batch that has rotted: nobody knows how many records that had.
+    /// Adds the batches up to the first corrupt one, whose record count cannot be trusted.
     private void addAll(ByteBuffer copy, long logEnd, PartitionLog log) {
         for (int at = 0; at < copy.limit() && end() < logEnd; ) {
             int epoch = log.epochOf(end()).orElse(NO_EPOCH);
@@ -127,9 +129,10 @@ final class Shadow {
         }
     }
 
-    /// Whether a batch begins where the one before ends: no checksum covers what it says. Where
-    /// that one is illegible, or this is the first and begins before the log does, it has to end
-    /// where the next one of its segment begins.
+    /// Returns whether a batch starts where the previous one ends. This check is needed because the
+    /// CRC does not cover the base offset. If the previous batch is unreadable, or if this is the
+    /// first batch and starts below the log start offset, it must also end where the next batch of
+    /// its segment starts.
     private boolean follows(ByteBuffer copy, int at) {
         long first = BatchLayout.baseOffset(copy, at);
         if (count == 0 && first < end()) {
@@ -145,8 +148,9 @@ final class Shadow {
         return next >= copy.limit() || BatchLayout.baseOffset(copy, next) == behind;
     }
 
-    /// Something of a batch has rotted. If that is its first offset, which no checksum covers, then
-    /// it would be met again where it says that it is.
+    /// Marks the records of a corrupt batch as unreadable. If the base offset, which the CRC does
+    /// not cover, was corrupted upwards, the range that it claims is marked too. Otherwise the
+    /// batch would be read again at that offset.
     private void passOver(long base, int count, long logEnd, PartitionLog log) {
         boolean isMoved = base > end() && base < logEnd;
         long behind = isMoved ? Math.min(base + count, logEnd) : end() + 1;

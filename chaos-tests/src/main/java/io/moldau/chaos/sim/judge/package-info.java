@@ -1,8 +1,8 @@
-/// The judge of records.
+/// Checks the safety invariants of replication.
 ///
-/// What lives here: what is seen of each replica, what was ever committed ([Ledger]), and who
-/// objects when something contradicts it ([Oracle]). What it may touch: production's partitions, to
-/// look at them, and `sim.disk`; no node and no network.
+/// [ReplicaView] observes each replica, [Ledger] models the committed records of a partition, and
+/// [Oracle] reports any contradiction between them. This package reads the state of production
+/// partitions and uses `sim.disk`. It does not depend on nodes or the network.
 @NullMarked
 package io.moldau.chaos.sim.judge;
 

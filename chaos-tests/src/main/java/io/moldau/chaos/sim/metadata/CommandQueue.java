@@ -9,14 +9,14 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One life's way to the metadata as production's submitter keeps it: commands are decided in the
-/// order in which they were sent, and each once, whatever gets lost between. Who has waited too
-/// long is told that nobody knows; the command may still be decided, before all later ones, or
-/// never if it has not left this queue.
+/// Submits the commands of one node incarnation with the guarantees of the production submitter:
+/// they are committed at most once and in submission order, even if messages are lost. After a
+/// timeout, the outcome is unknown. The command may still commit, before all later commands, or be
+/// dropped if it has not been sent yet.
 public final class CommandQueue {
     private static final long PATIENCE_MS = 400;
 
-    /// @param command null for a reader that only wants to be up to date
+    /// @param command null for a read barrier
     private record Entry(@Nullable MetadataCommand command, Reply reply) {}
 
     private final Member sender;
@@ -36,7 +36,7 @@ public final class CommandQueue {
         luck = new Luck(world.mix().seed(), 20_000 + sender.id() * 1_000L + life);
     }
 
-    /// @param onReply is given `null` when nobody knows what became of the command
+    /// @param onReply receives null if the outcome of the command is unknown
     public void submit(@Nullable MetadataCommand command, Consumer<@Nullable Outcome> onReply) {
         var reply = new Reply(onReply);
         var entry = new Entry(command, reply);
@@ -65,7 +65,7 @@ public final class CommandQueue {
     private void pump() {
         scheduled = false;
         if (!sender.lives(life) && (unsent || luck.chance(0.5))) {
-            entries.clear(); // They have not left the process.
+            entries.clear(); // The process exited before sending them.
             return;
         }
         if (sender.lives(life) && sender.isIsolated()) {
@@ -75,7 +75,7 @@ public final class CommandQueue {
         }
         var entry = entries.poll();
         if (entry == null) {
-            return; // All were given up.
+            return; // All entries have timed out.
         }
         var outcome = entry.command() == null ? SEEN : metadata.decide(entry.command());
         int index = metadata.newestIndex();
@@ -95,7 +95,7 @@ public final class CommandQueue {
 
     private static final Outcome SEEN = new Outcome.Done();
 
-    /// Given once.
+    /// A callback that runs at most once.
     private static final class Reply {
         private @Nullable Consumer<@Nullable Outcome> waiting;
 

@@ -2,11 +2,12 @@ package io.moldau.chaos.sim.metadata;
 
 import io.moldau.chaos.sim.network.SimProcess;
 
-/// A node that follows the metadata.
+/// A node that applies the metadata log.
 public interface Member extends SimProcess {
-    /// How often news comes late.
+    /// Returns the probability that a metadata update reaches this node late.
     double lateness();
 
-    /// Nodes may skip images, but never go back.
+    /// Applies the metadata up to `index`. A node may skip images, but never returns to an older
+    /// one.
     void apply(int index);
 }

@@ -22,8 +22,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The metadata quorum as its users may meet it at worst: one order of commands, decided as in
-/// production, but commands and answers get lost, and a command may come again.
+/// Simulates the metadata quorum. Commands have a total order and are applied as in production, but
+/// commands and responses may be lost, and a command may be duplicated.
 public final class SimMetadata {
     private static final long TIMEOUT_MS = 400;
 
@@ -34,7 +34,7 @@ public final class SimMetadata {
     private final List<ClusterImage> images = new ArrayList<>();
     private final List<MetadataCommand> commands = new ArrayList<>();
 
-    /// By index: the last one at or before it that replicas have to know of.
+    /// For each index, the latest index at or before it whose command affects replicas.
     private final List<Integer> replicaChanges = new ArrayList<>();
 
     private final List<Member> members = new ArrayList<>();
@@ -42,9 +42,9 @@ public final class SimMetadata {
     private final List<DecisionListener> listeners = new ArrayList<>();
     private boolean healed;
 
-    /// Hears of every command once it is decided.
+    /// Receives every committed command, whether it was accepted or rejected.
     public interface DecisionListener {
-        /// @param before the image that it was decided on
+        /// @param before the image to which the command was applied
         void onDecided(MetadataCommand command, Outcome outcome, ClusterImage before);
     }
 
@@ -57,12 +57,13 @@ public final class SimMetadata {
         replicaChanges.add(0);
     }
 
-    /// The node hears of everything from now on.
+    /// Adds a node that receives all later metadata updates.
     public void join(Member member) {
         members.add(member);
     }
 
-    /// @param imageJudge sees every new image first, and what led to it
+    /// @param imageJudge receives each new image that affects replicas, with its command, before
+    ///     any node does
     public void judgedBy(BiConsumer<ClusterImage, MetadataCommand> imageJudge) {
         judge = imageJudge;
     }
@@ -83,12 +84,12 @@ public final class SimMetadata {
         return images.get(index);
     }
 
-    /// What was decided at `index`, from 1 on.
+    /// Returns the command at `index`. The first command has index 1.
     public MetadataCommand command(int index) {
         return commands.get(index - 1);
     }
 
-    /// Whether anything that replicas have to know of was decided behind `before`, up to `index`.
+    /// Returns whether a command after `before`, up to and including `index`, affects replicas.
     public boolean concernsReplicas(int before, int index) {
         return replicaChanges.get(index) > before;
     }
@@ -97,7 +98,7 @@ public final class SimMetadata {
         healed = true;
     }
 
-    /// How much longer a command takes whose way to the quorum breaks: it is sent again.
+    /// Returns the additional delay of a command that is lost and resent, or 0 if it is not lost.
     long detourMs() {
         return strikes(Fault.COMMAND_LOSS, 0.1) ? luck.between(20, 900) : 0;
     }
@@ -114,8 +115,8 @@ public final class SimMetadata {
         return hit;
     }
 
-    /// @param sender waits for the answer until it has applied the command itself
-    /// @param reply gets `null` when nobody knows what became of the command
+    /// @param sender receives the response only after it has applied the command
+    /// @param reply receives null if the outcome of the command is unknown
     public void submit(Member sender, MetadataCommand command, Consumer<@Nullable Outcome> reply) {
         long life = sender.life();
         if (strikes(Fault.COMMAND_LOSS, 0.15) || sender.isIsolated()) {
@@ -134,12 +135,13 @@ public final class SimMetadata {
         }
     }
 
-    /// From the controller, which is no node here: it always hears and is always heard.
+    /// Submits a command from outside the nodes, such as an admin request. It is never lost, and
+    /// has no response.
     public void submit(MetadataCommand command) {
         timeline.in(luck.below(3), () -> decide(command));
     }
 
-    /// One after the other and nothing in between; none if not all would be accepted.
+    /// Commits the commands consecutively, or none of them if any would be rejected.
     public void decideNow(List<MetadataCommand> commands) {
         var image = newest();
         for (var command : commands) {
@@ -177,7 +179,7 @@ public final class SimMetadata {
                 images.size(),
                 command.getClass().getSimpleName().hashCode(),
                 0,
-                () -> "decided %s: %s".formatted(command, decision.outcome()));
+                () -> "committed %s: %s".formatted(command, decision.outcome()));
         boolean isOfGroups =
                 decision.outcome() instanceof Outcome.Accepted
                         && isOfGroups(command)

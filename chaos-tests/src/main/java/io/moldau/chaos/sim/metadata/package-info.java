@@ -1,7 +1,7 @@
-/// The metadata log as its users may find it at worst.
+/// A simulated metadata quorum with the weakest guarantees that its callers must tolerate.
 ///
-/// What lives here: one order of commands, decided by production's `MetadataMachine`, that loses,
-/// repeats and delays; each node's way to it. What it may touch: `sim.network`.
+/// Commands have a total order and are applied by the production `MetadataMachine`, but may be
+/// lost, duplicated or delayed. This package uses `sim.network`.
 @NullMarked
 package io.moldau.chaos.sim.metadata;
 

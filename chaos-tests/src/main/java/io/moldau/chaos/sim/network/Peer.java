@@ -3,11 +3,11 @@ package io.moldau.chaos.sim.network;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
-/// One end of a call between nodes.
+/// One endpoint of a gRPC call between nodes.
 public interface Peer extends SimProcess {
-    /// What it answers to others; null while it does not.
+    /// Returns the node's replication service, or null if it does not serve other nodes.
     @Nullable ServerServiceDefinition streams();
 
-    /// Runs what is due in the process.
+    /// Runs the process's due tasks.
     void drive();
 }

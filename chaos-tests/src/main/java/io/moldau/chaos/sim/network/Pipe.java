@@ -3,7 +3,7 @@ package io.moldau.chaos.sim.network;
 import io.moldau.chaos.sim.world.Timeline;
 import java.util.ArrayDeque;
 
-/// One direction of a connection: messages arrive late, but in their order.
+/// One direction of a connection. Messages are delayed, but arrive in order.
 public final class Pipe {
     private record Message(long atMs, Runnable arrival) {}
 
@@ -16,7 +16,8 @@ public final class Pipe {
     private final boolean inQuorum;
     private boolean scheduled;
 
-    /// @param inQuorum whether it goes between members of the quorum as such
+    /// @param inQuorum whether this is quorum traffic, which also stops while either node is
+    ///     isolated from the quorum
     public Pipe(
             Timeline timeline,
             SimNetwork network,

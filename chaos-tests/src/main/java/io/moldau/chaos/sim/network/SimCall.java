@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/// One call from a node to another one. What either side says arrives late, in its order, or never;
-/// and each learns that the call is over at its own time.
+/// A simulated gRPC call between two nodes. Messages in each direction are delayed and arrive in
+/// order, unless the call breaks first. The two sides detect the end of the call independently.
 public final class SimCall<Q, R> extends ClientCall<Q, R> {
     private final Timeline timeline;
     private final SimNetwork network;
@@ -45,7 +45,7 @@ public final class SimCall<Q, R> extends ClientCall<Q, R> {
         toSource = new Pipe(timeline, network, target, source, false);
     }
 
-    /// Who called.
+    /// Returns the calling node.
     public Peer source() {
         return source;
     }
@@ -72,7 +72,7 @@ public final class SimCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    @SuppressWarnings("unchecked") // Both nodes run the same contract.
+    @SuppressWarnings("unchecked") // Both nodes use the same service definition.
     private void begin(Metadata headers) {
         var service = target.streams();
         if (service == null) {
@@ -98,7 +98,7 @@ public final class SimCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
     public void request(int count) {
-        // As many as there are.
+        // Flow control is not simulated.
     }
 
     @Override
@@ -115,7 +115,8 @@ public final class SimCall<Q, R> extends ClientCall<Q, R> {
         breakIn(0, network.delayMs());
     }
 
-    /// What arrives at an end before that counts.
+    /// Breaks the call at each side after the given delay. Messages that arrive earlier are still
+    /// delivered.
     public void breakIn(long sourceMs, long targetMs) {
         timeline.in(sourceMs, () -> endAtSource(Status.UNAVAILABLE));
         timeline.in(targetMs, this::endAtTarget);
@@ -147,19 +148,19 @@ public final class SimCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    /// The called node's side.
+    /// The server side of the call.
     private final class Answer extends ServerCall<Q, R> {
         @Override
         public void request(int count) {
-            // As many as there are.
+            // Flow control is not simulated.
         }
 
         @Override
         public void sendHeaders(Metadata headers) {
-            // Nobody reads them.
+            // Headers are not used.
         }
 
-        /// As the network does it: the message is bytes from here on, and its memory free.
+        /// Serializes the message, as a real transport does, which releases its buffers.
         @Override
         public void sendMessage(R message) {
             var arriving = copyOf(message);

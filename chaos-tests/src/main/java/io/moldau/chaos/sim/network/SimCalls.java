@@ -5,7 +5,7 @@ import io.moldau.chaos.sim.world.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The calls between nodes, those that are over among them.
+/// Tracks the gRPC calls between nodes. Calls that have ended are removed lazily.
 public final class SimCalls {
     private final Timeline timeline;
     private final SimNetwork network;
@@ -23,9 +23,8 @@ public final class SimCalls {
         return call;
     }
 
-    /// The kernel closes the sockets of a process that is gone; its peers learn it soon, unless the
-    /// kernel is gone as well, or what it says does not arrive: then nobody tells them, and they
-    /// find out by themselves.
+    /// Breaks all calls of an exited process. The kernel closes its sockets, so its peers usually
+    /// notice quickly. If the machine is down or the link is cut, they notice only after a timeout.
     public void breakThoseOf(SimProcess node) {
         for (var call : calls) {
             boolean calls = call.source().id() == node.id();

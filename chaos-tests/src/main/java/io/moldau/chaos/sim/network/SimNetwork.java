@@ -6,7 +6,7 @@ import io.moldau.chaos.sim.world.Mix;
 import io.moldau.chaos.sim.world.Strikes;
 import java.util.Arrays;
 
-/// How long messages take, and between whom none pass.
+/// Simulates message delays and network partitions.
 public final class SimNetwork {
     private final Mix mix;
     private final Strikes strikes;
@@ -31,12 +31,12 @@ public final class SimNetwork {
         return luck.below(4);
     }
 
-    /// How long it takes until somebody gives up a peer of whom nothing is heard.
+    /// Returns the time after which a node detects an unresponsive peer.
     long silenceMs() {
         return luck.between(100, 1_500);
     }
 
-    /// Whether something happens to a message of a client.
+    /// Draws whether to inject the fault into a client message, and counts it if so.
     public boolean strikes(Fault fault, double probability) {
         boolean hit = !healed && mix.has(fault) && luck.chance(probability);
         if (hit) {

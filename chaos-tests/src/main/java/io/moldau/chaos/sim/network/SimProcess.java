@@ -1,30 +1,31 @@
 package io.moldau.chaos.sim.network;
 
-/// A node's process as others meet it: it may be paused, cut off, dead, or another one by now.
+/// A node's process as other components see it. It may be paused, isolated, down or restarted.
 public interface SimProcess {
     int id();
 
-    /// Counts the processes that the node has had.
+    /// Returns the incarnation number, which increases with each start of the process.
     long life();
 
     boolean isAlive();
 
     boolean lives(long aLife);
 
-    /// Cut from the quorum.
+    /// Returns whether the node is isolated from the metadata quorum.
     boolean isIsolated();
 
     long pausedForMs();
 
-    /// Dead, and nobody is there to say so.
+    /// Returns whether the whole machine is down, so that no kernel resets its connections.
     boolean hasNoMachine();
 
-    /// Has the process do something, once it is awake; never, if it is another process by then.
+    /// Runs the action as soon as the process is not paused. The action is dropped if the given
+    /// incarnation has exited by then.
     void deliver(long inLife, Runnable action);
 
-    /// What its own clock says.
+    /// Returns the time on the node's local clock.
     long nowMs();
 
-    /// How long it takes until the node's clock has moved on by so much.
+    /// Converts a duration on the node's local clock to simulation time.
     long trueMs(long ms);
 }

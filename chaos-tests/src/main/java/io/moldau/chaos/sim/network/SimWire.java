@@ -5,7 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 
-/// The way from one node's process to another's, in the place of a connection.
+/// A simulated gRPC channel from one node to another.
 public final class SimWire extends Channel {
     private final SimCalls calls;
     private final Peer source;

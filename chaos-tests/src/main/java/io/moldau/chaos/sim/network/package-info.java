@@ -1,7 +1,7 @@
-/// What is between simulated nodes.
+/// The simulated network between nodes: message delays, network partitions, and gRPC calls without
+/// sockets.
 ///
-/// What lives here: how long messages take and between whom none pass, calls in the place of gRPC's
-/// connections, and what a node's process is to others. What it may touch: `sim.world`.
+/// This package uses `sim.world`.
 @NullMarked
 package io.moldau.chaos.sim.network;
 

@@ -1,79 +1,81 @@
 package io.moldau.chaos.sim.world;
 
-/// What may go wrong. A seed draws some of them, each with its own frequency.
+/// The faults that the simulation can inject. Each seed draws a subset, with a separate frequency
+/// for each fault.
 public enum Fault {
-    /// A process dies; what it wrote is there.
+    /// A process is killed. Its written data survives.
     KILL,
-    /// A machine goes down; what was not synced is lost, wholly or in part.
+    /// A machine loses power. Some or all unsynced data is lost.
     POWER_LOSS,
-    /// A log is found cut or damaged anywhere when its node starts.
+    /// A node restarts with its logs truncated at random positions.
     DAMAGE,
-    /// A node comes back with an empty disk.
+    /// A node restarts with an empty disk.
     DISK_LOSS,
-    /// A node stops as it should, and comes back.
+    /// A node performs a controlled shutdown and restarts.
     SHUTDOWN,
-    /// A process stands still, and goes on as if nothing had been.
+    /// A process pauses and later resumes.
     PAUSE,
-    /// One direction between two nodes is cut.
+    /// The link between two nodes is cut in one or both directions.
     CUT,
-    /// A node is cut from the quorum: it learns nothing and is not heard.
+    /// A node is isolated from the quorum. It can neither receive metadata nor reach the
+    /// controller.
     ISOLATION,
-    /// A stream breaks, and both ends learn it at their own time.
+    /// A replication stream breaks. The two sides detect this at different times.
     BREAK,
-    /// Messages between nodes take long.
+    /// Network messages are delayed.
     DELAY,
-    /// Nodes learn late what the metadata says.
+    /// Metadata updates reach nodes late.
     LAG,
-    /// A command never arrives, or its answer does not.
+    /// A metadata command or its response is lost.
     COMMAND_LOSS,
-    /// A command arrives again, long after.
+    /// A metadata command is committed a second time, much later.
     COMMAND_AGAIN,
-    /// Another node becomes the controller, which knows nothing but the metadata.
+    /// The controller fails over to another node, which starts from the metadata alone.
     CONTROLLER_CHANGE,
-    /// A live node is taken for dead.
+    /// A live node is fenced.
     FALSE_ALARM,
-    /// Leaders are moved for no need.
+    /// A preferred leader election is triggered.
     ELECTION,
-    /// An operator, or the topic itself, has anyone lead who lives: acknowledged records may go,
-    /// and those that stay must be the same everywhere.
+    /// An operator or the topic configuration triggers an unclean leader election. Acknowledged
+    /// records may be lost, but the remaining records must be identical on all replicas.
     UNCLEAN_ELECTION,
-    /// The topic is deleted, and another one of its name made.
+    /// The topic is deleted and recreated with the same name.
     RECREATION,
-    /// `min.insync.replicas` is raised and lowered again, for the topic and the cluster; what a
-    /// single node has for it means nothing.
+    /// `min.insync.replicas` is raised and lowered for the topic and the cluster. A per-node value
+    /// is also set, and must have no effect.
     MIN_ISR,
-    /// Replicas are moved between nodes.
+    /// A partition reassignment is started or cancelled.
     REASSIGNMENT,
-    /// Records are deleted at the log's start.
+    /// Records are deleted from the start of a log.
     DELETION,
     /// A node's clock runs fast or slow.
     CLOCK,
-    /// A process dies again soon after each of its starts.
+    /// A process crashes repeatedly, soon after each start.
     CRASH_LOOP,
-    /// A disk takes long for whatever is to be synced.
+    /// A disk's syncs are slow.
     SLOW_DISK,
-    /// Syncs fail, and what they were about may be lost: the node gives its replicas up and takes
-    /// them back when the disk works again.
+    /// Syncs fail, and the data that they cover may be lost. The node takes its replicas offline
+    /// until the disk works again.
     FAILED_SYNC,
-    /// A disk is full in the middle of a write, and has room again after a while.
+    /// A disk becomes full in the middle of a write. Space is freed later.
     FULL_DISK,
-    /// A bit flips in records that are on the disk; a scrub finds it sooner or later.
+    /// A bit flips in durable records. A scrub detects it eventually.
     BIT_ROT,
-    /// A node that is behind gets a snapshot in the place of what it missed.
+    /// A lagging node catches up from a metadata snapshot.
     SNAPSHOT,
-    /// A client's connection breaks, and whatever was under way on it is lost.
+    /// A client's connection breaks, and its in-flight messages are lost.
     DROP,
-    /// A client's request comes twice, the second time late and out of turn.
+    /// A client's request is delivered a second time, late and out of order.
     DUPLICATE,
-    /// The node that coordinates a group dies, stands still, or is taken for dead.
+    /// A group's coordinator node is killed, paused, isolated or fenced.
     COORDINATOR,
-    /// A member of a group is gone without a word, and another process takes its place.
+    /// A group member crashes without leaving the group, and a new process replaces it.
     MEMBER_CRASH,
-    /// A member stands still, and goes on as if nothing had been.
+    /// A group member pauses and later resumes.
     MEMBER_PAUSE,
-    /// A member says that it leaves, and comes back.
+    /// A group member leaves the group, and a new process replaces it.
     MEMBER_LEAVE,
-    /// How long and how much logs keep changes, for the topic, the cluster and single nodes.
+    /// Retention limits change for the topic, the cluster or a single node.
     RETENTION,
     /// A second topic that transactions write to is deleted and created again.
     TOPIC_DELETION

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
-/// Which partition the n-th log of each node is of: first those that clients write, then those
-/// whose leaders coordinate groups.
+/// Maps a log index to its topic partition. The partitions of the data topic come first, followed
+/// by those of the offsets topic.
 public final class Layout {
-    /// Between two topics of the same name.
+    /// The placeholder for a partition whose topic is being recreated.
     private static final PartitionImage NOWHERE =
             PartitionImage.created(PartitionImage.NO_LEADER, List.of(), List.of());
 

@@ -1,9 +1,10 @@
 package io.moldau.chaos.sim.world;
 
-/// Chance from a seed. One for each purpose, so that leaving out one kind of fault leaves the
-/// others where they were.
+/// A deterministic random source. Each purpose has its own instance, so that excluding one kind of
+/// fault does not change the random values of the others.
 ///
-/// Source: SplitMix64 (Steele, Lea, Flood: Fast splittable pseudorandom number generators, 2014).
+/// The algorithm is SplitMix64 (Steele, Lea, Flood: Fast splittable pseudorandom number generators,
+/// 2014).
 public final class Luck {
     private static final long GAMMA = 0x9e3779b97f4a7c15L;
 
@@ -24,12 +25,12 @@ public final class Luck {
         return mixed(state);
     }
 
-    /// 0 to `bound` - 1.
+    /// Returns a value from 0 (inclusive) to `bound` (exclusive).
     public int below(int bound) {
         return (int) Math.floorMod(next() >>> 1, (long) bound);
     }
 
-    /// Both ends included.
+    /// Returns a value from `from` to `to`, both inclusive.
     public long between(long from, long to) {
         return from + Math.floorMod(next() >>> 1, to - from + 1);
     }

@@ -6,15 +6,16 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
-/// What one seed is made of.
+/// The cluster configuration, workload and faults that are drawn from one seed.
 ///
-/// @param flushes whether a record is promised only once it is synced: then any number of machines
-///   may go down
-/// @param readers consumers without a group
-/// @param groups how many consumer groups there are, and partitions of the topic whose leaders
-///   coordinate them
-/// @param scrubs whether nodes read what they have from time to time
-/// @param everyMs how often each fault comes, on average; absent when it does not
+/// @param flushes whether records are synced before they are acknowledged, in which case any number
+///     of machines may lose power
+/// @param readers the number of consumers without a group
+/// @param groups the number of consumer groups, which is also the partition count of the offsets
+///     topic
+/// @param scrubs whether nodes scrub their logs periodically
+/// @param chaosMs the duration of the fault injection phase
+/// @param everyMs the approximate interval of each enabled fault
 public record Mix(
         long seed,
         int nodes,
@@ -29,7 +30,7 @@ public record Mix(
         long chaosMs,
         ReplicationSettings settings,
         Map<Fault, Long> everyMs) {
-    /// The topic that is written, read and moved about.
+    /// The data topic, which clients produce to and consume from.
     public static final String TOPIC = "orders";
 
     /// The topic of [Fault#TOPIC_DELETION]. It has one replica, and its records are not checked.
@@ -40,12 +41,12 @@ public record Mix(
     private static final long TICK_MS = 50;
     private static final double WITH_GROUPS = 0.4;
 
-    /// These need groups.
+    /// The faults that require consumer groups.
     private static final Set<Fault> OF_GROUPS =
             EnumSet.of(
                     Fault.MEMBER_CRASH, Fault.MEMBER_PAUSE, Fault.MEMBER_LEAVE, Fault.COORDINATOR);
 
-    /// Draws the mix of a seed, leaving out some faults.
+    /// Draws the scenario of a seed, excluding the given faults.
     public static Mix of(long seed, Set<Fault> without) {
         var luck = new Luck(seed, 1);
         int nodes = 3 + (luck.chance(0.3) ? luck.below(3) : 0);
@@ -82,7 +83,8 @@ public record Mix(
         var everyMs = new EnumMap<Fault, Long>(Fault.class);
         double share = luck.chance(0.2) ? 0.8 : 0.35;
         for (var fault : Fault.values()) {
-            // These forgive what the others are judged by.
+            // These three faults relax the invariants that the checkers enforce, so they are drawn
+            // less often.
             boolean isMild =
                     fault != Fault.UNCLEAN_ELECTION
                             && fault != Fault.RECREATION
@@ -102,21 +104,22 @@ public record Mix(
             }
         }
         if (flushes && everyMs.containsKey(Fault.POWER_LOSS)) {
-            // Every machine may go down at once, and then nobody is left who may lose more.
+            // All machines may lose power at once, which leaves no tolerance for further data loss.
             everyMs.remove(Fault.DAMAGE);
             everyMs.remove(Fault.DISK_LOSS);
             everyMs.remove(Fault.FAILED_SYNC);
             everyMs.remove(Fault.BIT_ROT);
         }
         if (everyMs.containsKey(Fault.UNCLEAN_ELECTION)) {
-            // The last copy may be elected, and then nobody can send again what has rotted in it.
+            // The last remaining copy may be elected, and its corrupt records could then not be
+            // repaired.
             everyMs.remove(Fault.BIT_ROT);
         }
         return everyMs;
     }
 
-    /// Who produced what goes with the records: then a late retry is new, and what comes after it
-    /// does not follow.
+    /// Returns whether producer state may be lost together with records. A late retry is then
+    /// appended as a new batch, and the next batch is out of sequence.
     public boolean forgetsProducers() {
         return has(Fault.DELETION)
                 || has(Fault.RETENTION)
@@ -124,53 +127,56 @@ public record Mix(
                 || allowsUncleanElections();
     }
 
-    /// Transactional producers: where no record goes but by a fault, for a transaction of which
-    /// some was deleted is torn.
+    /// Returns the number of transactional producers. It is 0 in scenarios that delete records,
+    /// because a partly deleted transaction would appear to violate atomicity.
     public int transactors() {
         var luck = new Luck(seed, 14);
         return forgetsProducers() || luck.chance(0.2) ? 0 : 1 + luck.below(3);
     }
 
-    /// Whether the nodes first register as the release of feature level 4. Each restarts with
-    /// today's level, and the cluster follows once all have.
+    /// Returns whether the nodes first register as the release of feature level 4. Each node
+    /// restarts with the current level, and the cluster upgrades once all nodes have restarted.
     public boolean startsAtLevel4() {
         return transactors() > 0 && new Luck(seed, 31).chance(0.25);
     }
 
-    /// Whether `__transaction_state` exists. It has one replica, so it is sometimes without a
-    /// leader.
+    /// Returns whether `__transaction_state` exists. It has one replica, so it is sometimes
+    /// leaderless.
     public boolean hasTransactionsTopic() {
         return transactors() > 0 && new Luck(seed, 32).chance(0.5);
     }
 
-    /// Whether log maintenance runs about once a second. Otherwise it has its default interval,
-    /// which is longer than a seed, so that no deadline is met only because of it.
+    /// Returns whether log maintenance runs about once a second. Otherwise it uses the default
+    /// interval, which is longer than a run, so that no deadline is met only because of frequent
+    /// maintenance.
     public boolean maintainsLogsOften() {
         return transactors() == 0 || new Luck(seed, 33).chance(0.3);
     }
 
-    /// Whether the members of that group speak the protocol of KIP-848, and not the classic one.
+    /// Returns whether the group uses the consumer protocol (KIP-848) instead of the classic
+    /// protocol.
     public boolean isOfConsumers(int group) {
         return new Luck(seed, 17 + group).chance(0.5);
     }
 
-    /// Whether members of either protocol come and go in that group. Classic ones know topics by
-    /// their names, so none is made again meanwhile.
+    /// Returns whether members of both protocols join and leave the group. Classic members identify
+    /// topics by name, so this excludes topic recreation.
     public boolean isMoving(int group) {
         return new Luck(seed, 21 + group).chance(0.3) && !has(Fault.RECREATION);
     }
 
-    /// What a group has committed goes soon after its last member.
+    /// Returns whether a group's offsets expire soon after its last member has left.
     public boolean expiresOffsets() {
         return groups > 0 && new Luck(seed, 12).chance(0.3);
     }
 
-    /// Replicas of one node: each partition has one on some of the nodes.
+    /// Returns the number of partitions of the data topic and the offsets topic together. See
+    /// [Layout].
     public int logs() {
         return partitions + groups;
     }
 
-    /// Nodes may come back with less than they had.
+    /// Returns whether a node may lose data.
     public boolean mayLose() {
         return has(Fault.DISK_LOSS)
                 || has(Fault.DAMAGE)
@@ -183,12 +189,14 @@ public record Mix(
         return has(Fault.UNCLEAN_ELECTION);
     }
 
-    /// As the topic may ask for, or else an operator has to.
+    /// Returns whether the topic sets `unclean.leader.election.enable`. Otherwise only an operator
+    /// triggers unclean elections.
     public boolean electsUncleanlyByItself() {
         return allowsUncleanElections() && (seed & 1) == 0;
     }
 
-    /// The topic has `min.insync.replicas` of its own, or else the cluster's.
+    /// Returns whether the topic overrides `min.insync.replicas`. Otherwise it uses the
+    /// cluster-wide value.
     public boolean setsMinIsrByTopic() {
         return (seed & 2) == 0;
     }
@@ -203,8 +211,7 @@ public record Mix(
 
     @Override
     public String toString() {
-        return ("seed %s: %s nodes, %s partitions of %s replicas, min.insync.replicas %s, %s, "
-                        + "%s producers, %s readers, %s groups, %s, lag time %s ms, %s ms of %s")
+        return ("seed %s: %s nodes, %s partitions of %s replicas, min.insync.replicas %s, %s, %s producers, %s standalone consumers, %s groups, %s, lag time %s ms, %s ms of %s")
                 .formatted(
                         seed,
                         nodes,

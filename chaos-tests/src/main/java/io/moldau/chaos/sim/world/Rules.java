@@ -17,104 +17,109 @@ import java.nio.file.Path;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 
-/// What a simulated node runs: production's cores, and what the shell around them must keep to.
-/// Tests put bugs in their place.
+/// The hooks through which tests inject bugs into simulated nodes. The default methods describe the
+/// correct production behavior, and a mutant overrides some of them.
 public interface Rules extends ReplicaCores {
     Rules PRODUCTION = new Rules() {};
 
-    /// A flush returns before the disk has synced.
+    /// Returns whether a flush completes before the disk has synced.
     default boolean liesAboutFlushes() {
         return false;
     }
 
-    /// A node acts on images that are older than its own registration.
+    /// Returns whether a node acts on images that are older than its own registration.
     default boolean actsBeforeRegistration() {
         return false;
     }
 
-    /// A node that comes back with less than it had says so.
+    /// Returns whether a node that may have lost data reports an unclean shutdown when it
+    /// registers.
     default boolean tellsOfUncleanStops() {
         return true;
     }
 
-    /// A node that has come back unclean takes itself for clean before the cluster knows.
+    /// Returns whether a node clears its unclean shutdown flag before it has reported it to the
+    /// cluster.
     default boolean forgetsUncleanStopsTooEarly() {
         return false;
     }
 
-    /// The leader answers when it has the record itself.
+    /// Returns whether the leader acknowledges a record as soon as it has appended it locally.
     default boolean answersBeforeCommit() {
         return false;
     }
 
-    /// A deletion of records is answered when the leader has forgotten them.
+    /// Returns whether the leader acknowledges `DeleteRecords` as soon as it has deleted the
+    /// records locally.
     default boolean answersDeletionsAtOnce() {
         return false;
     }
 
-    /// A retry of a record is recognized.
+    /// Returns whether the broker deduplicates retried batches.
     default boolean recognizesRetries() {
         return true;
     }
 
-    /// What answers consumers.
+    /// Returns the handler that serves consumer fetches.
     default RequestHandler<FetchRequestData, FetchResponseData> fetching(FetchHandler production) {
         return production;
     }
 
-    /// The disk as the log sees it.
+    /// Returns the disk that the logs use.
     default Disk disk(SimDisk disk) {
         return disk;
     }
 
-    /// The metadata as a node's group coordinator sees it.
+    /// Returns the metadata store that a node's group coordinator uses.
     default MetadataStore groupStore(MetadataStore store) {
         return store;
     }
 
-    /// The metadata as transactional producers reach it through a node.
+    /// Returns the metadata store that a node's transaction coordinator uses.
     default MetadataStore transactionStore(MetadataStore store) {
         return store;
     }
 
-    /// In whose name, and in which generation, a coordinator takes a member's commit to be.
+    /// Returns the member ID and generation with which the coordinator validates a commit in a
+    /// classic group.
     ///
-    /// @param saved the group as it was saved last, if it was
+    /// @param saved the last saved state of the group, or null if there is none
     default Committer committer(String memberId, int generation, GroupImage saved) {
         return new Committer(memberId, generation);
     }
 
-    /// Likewise in a group of KIP-848.
+    /// Returns the member ID and epoch with which the coordinator validates a commit in a consumer
+    /// group (KIP-848).
     default Committer committer(String memberId, int epoch, ConsumerGroupImage saved) {
         return new Committer(memberId, epoch);
     }
 
     record Committer(String memberId, int generation) {}
 
-    /// What a coordinator takes the report of a member of KIP-848 to say.
+    /// Returns the consumer group heartbeat that the coordinator receives.
     default Heartbeat report(Heartbeat report) {
         return report;
     }
 
-    /// What a coordinator takes a member of the classic protocol to say when it joins.
+    /// Returns the classic join request that the coordinator receives.
     default GroupEvent.Join join(GroupEvent.Join join) {
         return join;
     }
 
-    /// The logs below `root` are about to be opened.
+    /// Called before the logs under `root` are opened.
     default void beforeRecovery(SimDisk disk, Path root) {
         // Production has nothing to do before recovery.
     }
 
-    /// What a leader goes by.
+    /// Returns the `min.insync.replicas` that a leader uses.
     ///
-    /// @param image that says who leads
-    /// @param settings of the node at the moment
+    /// @param image the image that determines the leader
+    /// @param settings the node's current settings
     default int minIsr(String topic, ClusterImage image, ConfigService settings) {
         return PartitionRules.of(topic, image).minIsr();
     }
 
-    /// The controller goes on waiting for the answer to a command that was lost.
+    /// Returns whether the controller waits indefinitely for the response to a lost command.
     default boolean waitsForLostAnswers() {
         return false;
     }

@@ -3,7 +3,7 @@ package io.moldau.chaos.sim.world;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// How often each fault has struck.
+/// Counts how many times each fault was injected.
 public final class Strikes {
     private final Map<Fault, Long> counts = new EnumMap<>(Fault.class);
 

@@ -8,7 +8,8 @@ import java.util.PriorityQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Virtual time: what is to happen, in its order, and a hash of all that has.
+/// A discrete event scheduler in virtual time. It also keeps a hash and an optional trace of the
+/// recorded events.
 public final class Timeline {
     private record Entry(long atMs, long number, Runnable action) implements Comparable<Entry> {
         @Override
@@ -18,7 +19,8 @@ public final class Timeline {
         }
     }
 
-    /// What is to happen within this time is kept by the millisecond, and in no other order.
+    /// Events within this horizon are kept in a timer wheel with one FIFO bucket per millisecond.
+    /// Later events wait in a priority queue.
     private static final int NEAR_MS = 2048;
 
     private final List<@Nullable List<Runnable>> near =
@@ -62,7 +64,8 @@ public final class Timeline {
         runNow();
         while (nowMs < endMs) {
             nowMs++;
-            // Before anything is added for that time: what was far came earlier.
+            // Move these before anything else is added to their bucket, because they were scheduled
+            // first.
             while (!far.isEmpty() && far.peek().atMs() - nowMs < NEAR_MS) {
                 var entry = far.poll();
                 actionsAt(entry.atMs()).add(entry.action());
@@ -76,13 +79,13 @@ public final class Timeline {
         if (actions == null) {
             return;
         }
-        for (int i = 0; i < actions.size(); i++) { // Some add others.
+        for (int i = 0; i < actions.size(); i++) { // An action may append more.
             actions.get(i).run();
         }
         actions.clear();
     }
 
-    /// Notes that something happened. The text is made only when someone wants to read it.
+    /// Adds an event to the hash. The text is built only if tracing is enabled.
     public void note(int what, long a, long b, long c, Supplier<String> text) {
         hash = (hash ^ (what * 31L + nowMs)) * 0x100000001b3L;
         hash = (hash ^ a * 0x9e3779b97f4a7c15L ^ b * 0xc2b2ae3d27d4eb4fL ^ c) * 0x100000001b3L;

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import java.io.Serial;
 import java.util.Locale;
 
-/// Something happened that may never happen.
+/// Thrown when a checker detects a violated invariant.
 public final class Violation extends RuntimeException {
     @Serial private static final long serialVersionUID = 1L;
 
@@ -12,7 +12,7 @@ public final class Violation extends RuntimeException {
         super(message);
     }
 
-    /// @throws Violation it does not hold
+    /// @throws Violation if the condition is false
     @FormatMethod
     public static void unless(boolean holds, String message, Object... facts) {
         if (!holds) {

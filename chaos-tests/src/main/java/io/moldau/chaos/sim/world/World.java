@@ -1,6 +1,6 @@
 package io.moldau.chaos.sim.world;
 
-/// What everything in one simulation shares: what the seed has drawn, what the nodes run, and time.
+/// The state that all components of one simulation share.
 public record World(Mix mix, Rules rules, Timeline timeline, Strikes strikes) {
     public World(Mix mix, Rules rules, boolean tracing) {
         this(mix, rules, new Timeline(tracing), new Strikes());

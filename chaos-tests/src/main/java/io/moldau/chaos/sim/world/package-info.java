@@ -1,7 +1,8 @@
-/// What every part of a simulation agrees on: time, chance, the mix of a seed, and what is broken.
+/// The types that all parts of a simulation share: virtual time, seeded random sources, the
+/// scenario and its faults, invariant violations, and the hooks through which tests inject bugs
+/// ([Rules]).
 ///
-/// What lives here: virtual time, chance by purpose, which faults a seed draws, the places where
-/// tests plant bugs ([Rules]). What it may touch: the types of production that those places name.
+/// This package uses only the production types that those hooks refer to.
 @NullMarked
 package io.moldau.chaos.sim.world;
 

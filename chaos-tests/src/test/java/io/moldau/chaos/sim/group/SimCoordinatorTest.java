@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 class SimCoordinatorTest {
     private static final String GROUP = "group0";
 
-    /// Seed 6004338: a node that woke up sent away whose session had ended while it slept, and in
-    /// the same millisecond learned that it coordinates in a newer epoch. The judge took the answer
-    /// for the new coordinator's.
+    /// Regression test for seed 6004338. A node resumed and rejected a member whose session had
+    /// expired during the pause. In the same millisecond, it became the coordinator in a newer
+    /// epoch. The checker attributed the response to the new epoch.
     @Test
     void whatIsAnsweredIsOfTheEpochInWhichItWas() {
         // given
@@ -48,7 +48,7 @@ class SimCoordinatorTest {
         // when
         coordinator.ask(
                 GROUP,
-                _ -> CompletableFuture.completedFuture("answer"),
+                _ -> CompletableFuture.completedFuture("response"),
                 (_, term) -> epochs.add(term.epoch),
                 _ -> epochs.add(-1));
         var node = cluster.node(seat.node());

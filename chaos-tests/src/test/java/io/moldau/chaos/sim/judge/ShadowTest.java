@@ -30,7 +30,7 @@ class ShadowTest {
                 new TopicPartition("orders", 0), new Uuid(7, 7), LogConfig.defaults());
     }
 
-    /// Appends a batch of two records or more.
+    /// Appends a batch of at least two records, and returns its record count.
     private int append(long from) {
         long first =
                 LongStream.iterate(from, record -> record + 1)
@@ -41,8 +41,8 @@ class ShadowTest {
         return Batches.countFrom(first);
     }
 
-    /// What its second record says would otherwise be taken for the first one's. Simulated seed
-    /// 51000550.
+    /// Regression test for seed 51000550. Without the check, the batch's second record would be
+    /// read at the first record's offset.
     @Test
     void doesNotBelieveABatchWhoseFirstOffsetHasRottedDownwards() {
         // given
@@ -61,8 +61,8 @@ class ShadowTest {
         assertThat(shadow.end()).isEqualTo(log.logEndOffset());
     }
 
-    /// Behind what is illegible nobody knows where the next batch should begin. Simulated seed
-    /// 1225001662.
+    /// Regression test for seed 1225001662. After an unreadable batch, the expected base offset of
+    /// the next batch is unknown.
     @Test
     void doesNotBelieveABatchWhoseFirstOffsetHasRottedBehindAnotherRottenOne() {
         // given
@@ -83,7 +83,7 @@ class ShadowTest {
         assertThat(shadow.record(second + 1)).isEqualTo(Shadow.ILLEGIBLE);
     }
 
-    /// Simulated seed 1225079853.
+    /// Regression test for seed 1225079853.
     @Test
     void readsAgainWhatADeletedBatchHadMadeIllegible() {
         // given
@@ -103,8 +103,8 @@ class ShadowTest {
         assertThat(shadow.record(second)).isBetween(200L, 300L);
     }
 
-    /// A log whose index is lost is led astray up to where it is damaged, and not for ever.
-    /// Simulated seed 73036412.
+    /// Regression test for seed 73036412. In a log without an index, corruption also makes earlier
+    /// records unreadable, but only until it is truncated.
     @Test
     void readsAgainWhatWasIllegibleBeforeACut() {
         // given
