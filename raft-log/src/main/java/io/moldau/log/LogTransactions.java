@@ -43,6 +43,13 @@ public final class LogTransactions {
                 .openEpoch(producerId);
     }
 
+    /// Returns true if the producer state has a batch of this producer in its latest epoch.
+    public boolean hasBatchesOf(long producerId) {
+        return producers
+                .load(segments, bounds.endOffset(), context.clock().wallMs())
+                .hasBatchesOf(producerId);
+    }
+
     /// Returns the producers that have an open transaction in this partition. Does no I/O, so the
     /// list is empty if the producer state has not been loaded yet.
     public List<ProducerView> open() {

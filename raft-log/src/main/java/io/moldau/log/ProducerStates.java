@@ -23,6 +23,11 @@ final class ProducerStates {
         return entries.size() < limit || entries.containsKey(producerId);
     }
 
+    boolean hasBatchesOf(long producerId) {
+        var entry = entries.get(producerId);
+        return entry != null && entry.count() > 0;
+    }
+
     /// Returns null if the batch is the producer's next one. Otherwise returns the result to use
     /// instead of appending.
     @Nullable AppendResult check(

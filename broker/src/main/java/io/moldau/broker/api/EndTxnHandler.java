@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.txn.EarlyCommits;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
@@ -20,6 +21,7 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
     private static final short NEXT_EPOCH_VERSION = 5;
 
     private final TransactionCoordinator transactions;
+    private final EarlyCommits earlyCommits = new EarlyCommits();
 
     public EndTxnHandler(TransactionCoordinator transactions) {
         this.transactions = transactions;
@@ -34,12 +36,9 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
     public CompletableFuture<EndTxnResponseData> handle(
             RequestContext context, EndTxnRequestData request) {
         boolean nextEpoch = context.apiVersion() >= NEXT_EPOCH_VERSION;
+        var sender = new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions
-                .end(
-                        request.transactionalId(),
-                        new ProducerEpoch(request.producerId(), request.producerEpoch()),
-                        request.committed(),
-                        nextEpoch)
+                .end(request.transactionalId(), sender, request.committed(), nextEpoch)
                 .thenApply(outcome -> {
                     var answer = new EndTxnResponseData();
                     return switch (outcome) {
@@ -47,6 +46,11 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
                                 answer.setProducerId(producer.producerId())
                                         .setProducerEpoch(producer.epoch());
                         case Outcome.Accepted _ -> answer;
+                        case Outcome.Refused(var error, _)
+                                when error == Errors.INVALID_TXN_STATE
+                                        && nextEpoch
+                                        && earlyCommits.isFirstAttempt(sender) ->
+                                answer.setErrorCode(Errors.CONCURRENT_TRANSACTIONS.code());
                         case Outcome.Refused(var error, _) ->
                                 answer.setErrorCode(
                                         TransactionErrors.since(FENCED_VERSION, context, error)

@@ -1,6 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.partition.AppendJob;
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.Lookup;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.txn.TransactionGate;
@@ -131,7 +132,12 @@ public final class ProduceHandler
 
     private CompletableFuture<ProduceResponseData> append(
             RequestContext context, ProduceRequestData request, List<AppendJob.Item> items) {
-        return new AppendJob(items, request.acks() == ALL, request.timeoutMs())
+        var options =
+                new AppendOptions(
+                        request.acks() == ALL,
+                        request.timeoutMs(),
+                        context.apiVersion() >= JOINS_VERSION);
+        return new AppendJob(items, options)
                 .countedBy(context.connection().workTime())
                 .start()
                 .thenApply(done -> finish(context, request, answer(context, request, done)));

@@ -24,8 +24,7 @@ public final class AppendJob {
             Appends.refused(Errors.UNKNOWN_SERVER_ERROR, "the append failed unexpectedly; see the broker log for details");
 
     private final List<Item> items;
-    private final boolean all;
-    private final int timeoutMs;
+    private final AppendOptions options;
     private final CompletableFuture<List<Item>> result = new CompletableFuture<>();
     private final AtomicInteger itemsToAnswer;
     private @Nullable WorkTime time;
@@ -76,9 +75,12 @@ public final class AppendJob {
     /// @param all whether each partition completes only once its records are committed
     /// @param timeoutMs the maximum time to wait for the commit
     public AppendJob(List<Item> items, boolean all, int timeoutMs) {
+        this(items, new AppendOptions(all, timeoutMs, false));
+    }
+
+    public AppendJob(List<Item> items, AppendOptions options) {
         this.items = items;
-        this.all = all;
-        this.timeoutMs = timeoutMs;
+        this.options = options;
         this.itemsToAnswer = new AtomicInteger(items.size() + 1);
     }
 
@@ -120,8 +122,7 @@ public final class AppendJob {
                             () ->
                                     partition.append(
                                             item.records,
-                                            all,
-                                            timeoutMs,
+                                            options,
                                             answer -> answer(item, partition, answer)),
                             LOGGER,
                             "append failed");

@@ -41,8 +41,8 @@ final class Appends {
     }
 
     /// See [Partition#append]. This node must be the leader.
-    void append(ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {
-        if (all && replica.view().isUnderMinIsr()) {
+    void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> reply) {
+        if (options.acksAll() && replica.view().isUnderMinIsr()) {
             reply.accept(tooFewReplicas(Errors.NOT_ENOUGH_REPLICAS));
             return;
         }
@@ -53,9 +53,9 @@ final class Appends {
         var result =
                 guarded(() ->
                         Transactions.isTransactional(records)
-                                ? transactions.append(records)
+                                ? transactions.append(records, options.transactionV2())
                                 : replica.append(records, AppendMode.CLIENT));
-        answer(result, all, timeoutMs, reply);
+        answer(result, options.acksAll(), options.timeoutMs(), reply);
     }
 
     /// See [Partition#mark]. This node must be the leader.

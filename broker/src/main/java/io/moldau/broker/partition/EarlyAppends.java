@@ -28,12 +28,11 @@ final class EarlyAppends {
     private boolean hasLed;
     private long ledUntilNanos;
 
-    private record Early(
-            ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {}
+    private record Early(ByteBuffer records, AppendOptions options, Consumer<AppendResult> reply) {}
 
     /// Performs the appends that were held.
     interface Target {
-        void append(ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply);
+        void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> reply);
     }
 
     /// @param refusal supplies the result for appends that time out
@@ -47,7 +46,7 @@ final class EarlyAppends {
     ///
     /// @return false if the append was not held, because this node is not expected to become the
     ///     leader
-    boolean take(ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {
+    boolean take(ByteBuffer records, AppendOptions options, Consumer<AppendResult> reply) {
         if (!replica.mayLeadSoon() || hasLedJustNow()) {
             return false;
         }
@@ -57,7 +56,7 @@ final class EarlyAppends {
             long patienceMs = context.peers().settings().earlyWaitMs();
             context.shard().schedule(patienceMs, () -> giveUp(first));
         }
-        waiting.add(new Early(records, all, timeoutMs, reply));
+        waiting.add(new Early(records, options, reply));
         return true;
     }
 
@@ -81,7 +80,7 @@ final class EarlyAppends {
     /// Performs all held appends in arrival order. This node must be the leader.
     void letIn(Target target) {
         for (var early : taken()) {
-            target.append(early.records(), early.all(), early.timeoutMs(), early.reply());
+            target.append(early.records(), early.options(), early.reply());
         }
     }
 

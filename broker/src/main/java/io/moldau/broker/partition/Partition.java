@@ -162,13 +162,17 @@ public final class Partition implements ManagedLog {
     /// @param timeoutMs the maximum time to wait for the commit
     public void append(
             ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {
+        append(records, new AppendOptions(all, timeoutMs, false), reply);
+    }
+
+    void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> reply) {
         if (!replica.leads()) {
-            if (!early.take(records, all, timeoutMs, reply)) {
+            if (!early.take(records, options, reply)) {
                 reply.accept(notLeader());
             }
             return;
         }
-        appends.append(records, all, timeoutMs, reply);
+        appends.append(records, options, reply);
     }
 
     /// Writes the marker of a transaction if it is missing. Calls `reply` once the marker is

@@ -63,7 +63,7 @@ final class Transactions {
     /// Appends a transactional batch.
     ///
     /// @throws KafkaStorageException see [Replica#append]
-    AppendResult append(ByteBuffer records) {
+    AppendResult append(ByteBuffer records, boolean transactionV2) {
         var producer = producerOf(records);
         long producerId = producer.producerId();
         short epoch = producer.epoch();
@@ -75,6 +75,11 @@ final class Transactions {
         if (transactions.includes(producer, partition)) {
             if (open >= 0) {
                 end(new ProducerEpoch(producerId, open), transactions);
+            }
+            if (transactionV2
+                    && BatchLayout.baseSequence(records, records.position()) != 0
+                    && !replica.keeper().log().transactions().hasBatchesOf(producerId)) {
+                return rejectSequenceGap(records);
             }
             return replica.append(records, AppendMode.TRANSACTION);
         }
@@ -88,6 +93,18 @@ final class Transactions {
                         "producer %s has epoch %s, but the batch has the stale epoch %s"
                                 .formatted(producerId, now.producer().epoch(), epoch))
                 : refused;
+    }
+
+    /// An earlier batch of the transaction has failed. If this one were appended, the retry of that
+    /// batch would be out of order.
+    private AppendResult rejectSequenceGap(ByteBuffer records) {
+        // This mode rejects every transactional batch, but reports a corrupt one as corrupt.
+        var rejected = replica.append(records, AppendMode.CLIENT);
+        return isNotOpen(rejected)
+                ? Appends.refused(
+                        Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                        "the first batch of a transaction must have sequence 0")
+                : rejected;
     }
 
     private static boolean isNotOpen(AppendResult result) {

@@ -75,6 +75,7 @@ class TransactionHandlersTest {
     private Shards shards;
     private GroupCoordinator groups;
     private MetadataAccess metadata;
+    private EndTxnHandler endTxn;
 
     @BeforeEach
     void open() {
@@ -91,6 +92,7 @@ class TransactionHandlersTest {
                         GroupSettings.read(_ -> 1_000, "bidirectional", List.of("uniform")),
                         Clock.system());
         groups.start();
+        endTxn = new EndTxnHandler(rig.transactions);
     }
 
     @AfterEach
@@ -149,7 +151,7 @@ class TransactionHandlersTest {
 
     private EndTxnResponseData end(int version, ProducerEpoch producer, boolean isCommit) {
         return call(
-                new EndTxnHandler(rig.transactions),
+                endTxn,
                 version,
                 new EndTxnRequestData()
                         .setTransactionalId(ID)
@@ -295,6 +297,37 @@ class TransactionHandlersTest {
     }
 
     @Test
+    void aCommitThatIsSentAheadOfItsBatchesCanBeRetried() {
+        var producer = begin();
+
+        var early = end(5, producer, true);
+
+        assertThat(error(early.errorCode())).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
+        assertThat(send(IMPLIED, producer, 0)).isEqualTo(Errors.NONE);
+        assertThat(error(end(5, producer, true).errorCode())).isEqualTo(Errors.NONE);
+        assertThat(stableEnd()).isEqualTo(2);
+    }
+
+    @Test
+    void theFirstBatchOfAnUnknownProducerMustHaveSequenceZeroInVersionTwo() {
+        var producer = begin();
+
+        var second = send(IMPLIED, producer, 1);
+
+        assertThat(second).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(IMPLIED, producer, 0)).isEqualTo(Errors.NONE);
+        assertThat(send(IMPLIED, producer, 1)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void theFirstBatchOfAnUnknownProducerMayHaveAnySequenceInVersionOne() {
+        var producer = begin();
+        announce(producer);
+
+        assertThat(send(ANNOUNCED, producer, 7)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void offsetsOfAnOpenTransactionAreNotStable() {
         // given
         var producer = begin();
@@ -391,6 +424,8 @@ class TransactionHandlersTest {
 
         // then
         assertThat(error).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(error(end(5, producer, true).errorCode()))
+                .isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
         assertThat(error(end(5, producer, true).errorCode())).isEqualTo(Errors.INVALID_TXN_STATE);
     }
 

@@ -453,15 +453,6 @@ final class IntendedDifferences {
                             .rule("Heartbeat", "\\(target assignment\\)", ANY, ANY)
                             .parting(),
                     because(
-                                    "The first batch of a producer that a partition does not know may have any sequence number, also in transaction version 2.")
-                            .rule(
-                                    "Produce",
-                                    "sequence [1-9]\\d*, transactional",
-                                    ERROR,
-                                    "OUT_OF_ORDER_SEQUENCE_NUMBER",
-                                    "NONE")
-                            .parting(),
-                    because(
                                     "Converting a classic group always starts a new epoch. In Kafka it does not if the joining member subscribes to nothing.")
                             .rule(
                                     "ConsumerGroupHeartbeat",
