@@ -9,6 +9,7 @@ import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Checks requests against the limits on groups, members and committed offsets. Members that are in
@@ -16,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The methods return the rejection, or null if the request is admitted.
 final class GroupAdmission {
+    private static final Outcome.Refused RECOUNTING =
+            new Outcome.Refused(
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                    "A limit on groups is almost reached and is being counted again.");
+
     private final MetadataStore store;
     private final Supplier<CompletableFuture<GroupUsage>> usage;
     private final Supplier<BrokerConfig> settings;
@@ -48,13 +54,13 @@ final class GroupAdmission {
         var sampled = stale ? sampleMembers() : CompletableFuture.<Void>completedFuture(null);
         return sampled.thenApply(_ -> {
             if (!members.fits(1, membersMax)) {
-                return Limit.MEMBERS.reject(config);
+                return reject(Limit.MEMBERS, members, 1, config);
             }
             if (!memberBytes.fits(bytes, bytesMax)) {
-                return Limit.MEMBER_BYTES.reject(config);
+                return reject(Limit.MEMBER_BYTES, memberBytes, bytes, config);
             }
             if (!admitsGroup(groupId, config)) {
-                return Limit.GROUPS.reject(config);
+                return reject(Limit.GROUPS, groups, 1, config);
             }
             members.add(1);
             memberBytes.add(bytes);
@@ -90,13 +96,22 @@ final class GroupAdmission {
             added = uncommitted.getAsLong();
         }
         if (!offsets.fits(added, limit)) {
-            return Limit.OFFSETS.reject(config);
+            return reject(Limit.OFFSETS, offsets, added, config);
         }
         if (first && !admitsGroup(groupId, config)) {
-            return Limit.GROUPS.reject(config);
+            return reject(Limit.GROUPS, groups, 1, config);
         }
         offsets.add(added);
         return null;
+    }
+
+    /// The estimate counts a request twice if the client had to retry it. The rejection is fatal to
+    /// clients, so they get a retriable error until a sample confirms that the limit is reached.
+    private static Outcome.Refused reject(
+            Limit limit, SampledCount count, long amount, BrokerConfig config) {
+        return count.exceedsSample(amount, limit.valueIn(config))
+                ? limit.reject(config)
+                : RECOUNTING;
     }
 
     private boolean admitsGroup(String groupId, BrokerConfig config) {

@@ -14,6 +14,7 @@ final class SampledCount {
 
     private final Clock clock;
     private final AtomicLong estimate = new AtomicLong();
+    private volatile long lastSample;
     private volatile long sampledNanos;
 
     SampledCount(Clock clock) {
@@ -28,12 +29,18 @@ final class SampledCount {
     }
 
     void update(long sample) {
+        lastSample = sample;
         estimate.set(sample);
         sampledNanos = clock.monotonicNanos();
     }
 
     boolean fits(long amount, long limit) {
         return amount == 0 || estimate.get() + amount <= limit;
+    }
+
+    /// Returns true if `amount` would not fit even without what was admitted since the last sample.
+    boolean exceedsSample(long amount, long limit) {
+        return lastSample + amount > limit;
     }
 
     void add(long amount) {
